@@ -170,7 +170,7 @@ export interface RunOutcome extends RunRecord, Reasoned {
   /** Only for a run with a recorder. */
   readonly outages?: readonly NodeOutage[];
   readonly code?: readonly FileCoverage[];
-  readonly usedLinks?: ReturnType<NonNullable<Cluster['usedLinks']>> | undefined;
+  readonly nodeFacts?: ReturnType<NonNullable<Cluster['nodeFacts']>> | undefined;
   readonly fileCalls?: Cluster['fileCalls'];
   /** The nemeses that declare `awaitsRequests`. */
   readonly awaitingNemeses?: readonly string[];
@@ -380,7 +380,7 @@ async function runAssembled(
     counts,
     trace: cluster.trace,
     code,
-    usedLinks: cluster.usedLinks?.(),
+    nodeFacts: cluster.nodeFacts?.(),
     fileCalls: cluster.fileCalls,
     awaitingNemeses: parts.nemeses.filter(({ awaitsRequests }) => awaitsRequests).map(({ name }) => name),
     durationMs,

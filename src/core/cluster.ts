@@ -17,6 +17,7 @@ import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
+import type { NodeFacts } from './node-facts.ts';
 import type { Time } from './time.ts';
 import type { Checker } from './verdict/checker.ts';
 import type { EgressEvidence } from './verdict/egress.ts';
@@ -478,6 +479,8 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
+  /** What each simulated server has been seen to do. */
+  nodeFacts?(): readonly NodeFacts[] | undefined;
   /** The calls with which simulated servers have changed their files under load. */
   readonly fileCalls?: FileCallCounts;
   /** The paths of the native programs and libraries that have run in the simulator. */

@@ -90,6 +90,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly failoverBounds?: readonly FailoverBound[];
   /** Set if the load of a recovery period ends once the system has recovered. */
   readonly shortRecovery?: true;
+  /** Seconds that the clients wait before their first operation, once the nodes are ready. */
+  readonly loadDelayS?: number;
   readonly opTimeoutS: number;
   /** Seconds for a node to start and get ready, in place of the target's limits and the defaults. */
   readonly startTimeoutS?: number;

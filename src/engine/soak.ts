@@ -26,9 +26,9 @@ import { CoverageTotals } from './coverage/coverage-totals.ts';
 import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { failoverSeeds } from './search/failover-seeds.ts';
+import { areOpen } from './search/open-options.ts';
 import { possibleNemeses } from './search/sampler.ts';
-import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
-import { areOpen } from './search/strategies.ts';
+import { OrderedSearch, recipeName, Search as SeedSearch } from './search/search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { isTimeLimitOpen } from './seeds/shorter-run.ts';
@@ -83,8 +83,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const { plugin: target } = await catalog.target(input.target);
   const opening = open === 'sampled' ? await failoverSeeds(input, firstSeed, seeds, catalog) : [];
   const [nextSeed, seedsLeft] = [firstSeed + opening.length, seeds - opening.length];
-  const seedSearch = isGuided ? new SeedSearch(input, target, nextSeed, seedsLeft) : null;
-  const search = seedSearch && new OrderedSearch(seedSearch);
+  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, nextSeed, seedsLeft)) : null;
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs =
@@ -113,7 +112,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         if (!opening.includes(job.spec)) search?.add(job, outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
-        results.push(coverage.take(result));
+        const recipe = recipeName(job.spec);
+        results.push({ ...coverage.take(result), ...(recipe && { recipe }) });
         noteFallbacks(result.scenario, catalog, (text) => observer.note(`faultline: ${text}`));
         if (run !== undefined) {
           runs.set(result.seed, run);
@@ -129,7 +129,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   for (const name of coverage.programs.missing(request.functionsOf ?? []))
     observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);
   const invalid = firstInvalid();
-  const shape = search?.finalShape();
+  const searched = search?.finalSummary();
   for (const { error } of errors) {
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);
@@ -148,9 +148,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     failure: (invalid && runs.get(invalid.seed)) ?? null,
     totals: totalsOf(results),
     coverage: coverage.summary,
-    ...(shape && { shape }),
+    ...(searched && { search: searched }),
     drawsFaults,
-    openingSeeds: opening.length + (seedSearch?.openingSeeds ?? 0),
     wallMs: Math.round(performance.now() - startMs),
   };
 }

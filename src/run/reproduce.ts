@@ -39,6 +39,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('recovery-rate', scenario.recoveryRate ?? '');
   option('earlier-recovery', (scenario.earlierRecoveries ?? []).map(formatRecoveryPeriod).join(','));
   if (scenario.shortRecovery === true) words.push('--short-recovery');
+  option('load-delay', scenario.loadDelayS ?? '');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
   option('start-timeout', scenario.startTimeoutS ?? '');
   if (scenario.testsFirstStart === true) words.push('--test-first-start');

@@ -267,6 +267,9 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(recoverWithinS !== undefined && { recoverWithinS }),
     ...(failoverBounds.length > 0 && { failoverBounds }),
     ...(input.shortRecovery === true && { shortRecovery: true }),
+    ...(input.loadDelayS !== undefined && {
+      loadDelayS: checked('load-delay', input.loadDelayS, RANGES.recoveryS),
+    }),
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
     ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),
     ...(isServer(target.plugin) && { testsFirstStart: input.testsFirstStart ?? false }),

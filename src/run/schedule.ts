@@ -17,6 +17,7 @@ import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
+import { synchronize } from '../core/generators/synchronize.ts';
 import type { History } from '../core/history/history.ts';
 import { type Plan, type PlannedLoad, planGenerator } from '../core/plan.ts';
 import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
@@ -102,11 +103,13 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): Gen
   });
   const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
   const final = workload.finalGenerator ?? (readsBack ? workload.readBack : undefined);
-  return withEnding(main, {
+  const whole = withEnding(main, {
     periods,
     finalReads: final ? lazy(() => clients(final.call(workload, workloadOptions(), history))) : null,
     areReadsRepeatable: workload.hasRepeatableFinalReads === true,
   });
+  const delayNs = Math.round((scenario.loadDelayS ?? 0) * NS_PER_S);
+  return delayNs === 0 ? whole : concat(onNemesis(sleep(delayNs)), synchronize(whole));
 }
 
 export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts: Parts): GeneratorLike {

@@ -64,6 +64,10 @@ export interface Machine {
   readonly clock: Clock;
   /** Outgoing links by the index of the other machine. */
   readonly links: Link[];
+  /** The executables and Node scripts that have opened a port on it. */
+  readonly programs: Set<string>;
+  /** The machines to which it has opened a connection or sent a datagram. */
+  readonly callees: Set<NodeId>;
   process: Process | null;
   /** How often a fault has wiped its disk. */
   diskLosses: number;

@@ -179,6 +179,8 @@ export class SimWorld {
         this.#whatIf.hasTrueClocks,
       ),
       links: [],
+      programs: new Set(),
+      callees: new Set(),
       process: null,
       diskLosses: 0,
       powerFailures: 0,

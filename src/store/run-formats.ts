@@ -113,6 +113,7 @@ const scenario = v.object({
     ),
   ),
   shortRecovery: v.optional(v.literal(true)),
+  loadDelayS: v.optional(inRange(SCENARIO_RANGES.recoveryS)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   testsFirstStart: v.optional(v.boolean()),
   nativeFallbacks: v.optional(v.array(v.object({ nodes: strings, reason: string }))),

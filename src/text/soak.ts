@@ -1,9 +1,8 @@
 /** The console text and the JSON of a soak. */
 
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
-import { STEP_NEMESIS } from '../core/faults/protocol-step.ts';
 import { keptBoundsText, mergedRecoveryNotes, recoveryNotes } from '../core/liveness/declared-bounds.ts';
-import { isSimulated, type Scenario } from '../core/scenario.ts';
+import { isSimulated } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
@@ -23,8 +22,8 @@ import { duration, grouped, labelled, plural, speed, verdictWord } from './forma
 import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
+import { searchLines, untriedText } from './search.ts';
 import {
-  openingWarnings,
   qualifiedVerdict,
   seedEgressWarnings,
   seedWarnings,
@@ -62,12 +61,9 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const notes = mergedRecoveryNotes(results);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
-    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
+    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${untriedText(soak)}`,
     ...warningLines(recoveryWarnings(notes), paint),
-    ...warningLines(
-      valid === false ? seedEgressWarnings(results) : [...openingWarnings(soak), ...seedWarnings(results)],
-      paint,
-    ),
+    ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
@@ -92,31 +88,6 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
-  ];
-}
-
-const SEARCH_REFERENCE = 'docs/reference/search.md explains these kinds of seeds';
-
-function searchLines({ results, shape }: SoakResult): string[] {
-  const count = (has: (scenario: Scenario) => boolean): number =>
-    results.filter(({ scenario }) => has(scenario)).length;
-  const kinds = [
-    [count(({ nemeses }) => nemeses.includes(STEP_NEMESIS)), 'with step faults'],
-    [count(({ pace }) => pace === 'brief'), 'with brief faults'],
-    [count(({ pace }) => pace === 'adaptive'), 'with adaptive pace'],
-    [count(({ triggers }) => triggers !== undefined), 'with triggers'],
-    [count(({ forks }) => forks !== undefined), 'branched from rare states'],
-  ] as const;
-  const parts = kinds
-    .filter(([seeds]) => seeds > 0)
-    .map(([seeds, kind], i) => `${i === 0 ? plural(seeds, 'seed') : grouped(seeds)} ${kind}`);
-  const links = shape?.kind === 'services' ? shape.links.map((link) => link.join(' ↔ ')) : [];
-  const needed = shape?.neededNodes.length
-    ? `; every node with clients uses ${shape.neededNodes.join(', ')}`
-    : '';
-  return [
-    ...(links.length === 0 ? [] : [labelled('links', `${links.join(', ')}${needed}`)]),
-    ...(parts.length === 0 ? [] : [labelled('search', parts.join(', ')), labelled('', SEARCH_REFERENCE)]),
   ];
 }
 
@@ -170,6 +141,7 @@ export function soakJson(soak: SoakResult): JsonObject {
     totals: { ...sums, wallMs },
     assertions: assertionsOf(results),
     coverage: coverageJson(coverage),
+    recipes: soak.search?.recipes ?? [],
     seeds: results.map(seedJson),
   };
 }
@@ -179,6 +151,7 @@ function seedJson(result: SeedResult): JsonObject {
     result;
   return {
     seed,
+    recipe: result.recipe ?? null,
     valid,
     reasons,
     warnings: result.warnings ?? [],

@@ -7,8 +7,9 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLivenessOnly } from '../core/verdict/warnings.ts';
 import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
+import { untriedRecipes } from '../views/search.ts';
 import type { SeedResult, SoakResult } from '../views/seed.ts';
-import { duration, grouped, verdictWord } from './format.ts';
+import { grouped, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
 
 type Downtime = Pick<FaultCoverage, 'downMs' | 'underFaultsMs'>;
@@ -112,14 +113,11 @@ export function seedEgressWarnings(seeds: readonly Pick<SeedResult, 'seed' | 'eg
   return seedWarnings(seeds.map(({ seed, egress }) => ({ seed, warnings: egressWarnings(egress) })));
 }
 
-/** A short soak of several workloads may end before its first power failure. */
-export function openingWarnings({ valid, results, openingSeeds = 0, wallMs }: SoakResult): string[] {
-  if (valid !== true || results.length >= openingSeeds) return [];
-  const neededMs = (wallMs * openingSeeds) / results.length;
-  return [
-    'the soak ended before it had tried each basic kind of fault on every workload; ' +
-      `that takes ${openingSeeds} seeds, or about ${duration(neededMs)} at this speed`,
-  ];
+/** A short soak of services may end before its first power failure. The console has this in its headline. */
+function untriedWarnings({ valid, search }: SoakResult): string[] {
+  const names = untriedRecipes(search).map(({ name }) => name);
+  if (valid !== true || names.length === 0 || !search?.topology?.dependencies.length) return [];
+  return [`the soak ended before it had tried these recipes: ${names.join(', ')}; run more seeds`];
 }
 
 export function soakWarnings(soak: SoakResult): string[] {
@@ -127,5 +125,5 @@ export function soakWarnings(soak: SoakResult): string[] {
   const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
   // A slow recovery in another seed may be a second bug.
   if (valid === false) return [...ofRecovery, ...seedEgressWarnings(results)];
-  return [...ofRecovery, ...openingWarnings(soak), ...seedWarnings(results), ...soakOutageWarnings(soak)];
+  return [...ofRecovery, ...untriedWarnings(soak), ...seedWarnings(results), ...soakOutageWarnings(soak)];
 }

@@ -2,7 +2,7 @@
 import type { FileCoverage } from '../core/code-coverage.ts';
 import type { FileCallCounts } from '../core/file-calls.ts';
 import type { ProgramCoverage } from '../core/function-watch.ts';
-import type { Shape } from './shape.ts';
+import type { NodeFacts } from '../core/node-facts.ts';
 
 export interface NemesisCoverage {
   readonly name: string;
@@ -28,8 +28,8 @@ export interface FaultCoverage {
 export interface SeedCoverage extends FaultCoverage {
   /** The checkers that gave a result. */
   readonly checkers?: readonly string[];
-  /** In the simulator: the pairs of servers that exchanged data. */
-  readonly usedLinks?: Shape['links'];
+  /** Set for servers in the simulator. */
+  readonly nodeFacts?: readonly NodeFacts[];
   /** In the simulator: set if servers changed their files under load. */
   readonly fileCalls?: FileCallCounts;
   /** Set for Node programs in the simulator. */

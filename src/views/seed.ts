@@ -13,7 +13,7 @@ import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { Metrics } from './metrics.ts';
-import type { Shape } from './shape.ts';
+import type { SearchSummary } from './search.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
 
@@ -25,6 +25,8 @@ export function anomaliesOf(results: readonly CheckResult[]): CheckerAnomaly[] {
 }
 
 export interface SeedResult extends RecoveryNotes {
+  /** Set for the seeds that the search of a soak has chosen. */
+  readonly recipe?: string;
   /** For a branch, the seed of its last part; `scenario.seed` is that of its first. */
   readonly seed: number;
   /**
@@ -154,12 +156,10 @@ export interface SoakResult extends SeedsVerdict {
   readonly failure: RecordedRun | null;
   readonly totals: SeedTotals;
   readonly coverage: SoakCoverage;
-  /** What a guided soak of a server has learned about it. */
-  readonly shape?: Shape;
+  /** Set for a guided soak. */
+  readonly search?: SearchSummary;
   /** The soak chose the nemeses itself, because the user named none and gave no schedule. */
   readonly drawsFaults?: boolean;
-  /** A soak with fewer seeds has not tried the basic kinds of fault on every workload. */
-  readonly openingSeeds?: number;
   readonly wallMs: number;
 }
 

@@ -5,8 +5,7 @@ import type { Catalog } from '../../src/catalog.ts';
 import type { Capability } from '../../src/core/cluster.ts';
 import type { Nemesis } from '../../src/core/faults/nemesis.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
-
-const TABLE = /(<!-- table: .*-->\n)[\s\S]*?(<!-- end of table -->)/;
+import { withTable } from './marked-table.ts';
 
 /** What an `Env` program must declare to have a capability that no deployment provides. */
 function declarationFor(need: Capability): string | undefined {
@@ -26,7 +25,6 @@ function cell({ needs }: Nemesis, { capabilities, serverCapabilities = [] }: Dep
 }
 
 export async function withFaultTable(page: string, catalog: Catalog): Promise<string> {
-  if (!TABLE.test(page)) throw new Error('the page has no markers for the table');
   const deployments = (await catalog.all('deployment')).toSorted(
     (a, b) => Number(b.name === 'sim') - Number(a.name === 'sim'),
   );
@@ -40,6 +38,5 @@ export async function withFaultTable(page: string, catalog: Catalog): Promise<st
         ? '`versions`, if it is a server'
         : nemesis.needs.flatMap((need) => declarationFor(need) ?? []).join(', '),
   ]);
-  const table = [header, header.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |\n`).join('');
-  return page.replace(TABLE, (_, begin, end) => `${begin}\n${table}\n${end}`);
+  return withTable(page, header, rows);
 }

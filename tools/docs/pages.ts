@@ -8,10 +8,12 @@ import { catalogPage } from './catalog-page.ts';
 import { cliPage } from './cli-page.ts';
 import { withFaultTable } from './fault-table.ts';
 import { limitsPage } from './limits-page.ts';
+import { withRecipeTable } from './recipe-table.ts';
 import { suiteSchema } from './suite-schema.ts';
 import { targetSchema } from './target-schema.ts';
 
 const FAULT_MODEL = 'docs/reference/fault-model.md';
+const SEARCH = 'docs/reference/search.md';
 
 export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/reference/api.md': () => apiPage(readPage),
@@ -19,6 +21,7 @@ export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/reference/cli.md': cliPage,
   [FAULT_MODEL]: () => withFaultTable(readPage(FAULT_MODEL), new Catalog()),
   'docs/reference/limits.md': limitsPage,
+  [SEARCH]: () => withRecipeTable(readPage(SEARCH)),
   'docs/suite.schema.json': () => `${JSON.stringify(suiteSchema())}\n`,
   'docs/target.schema.json': () => `${JSON.stringify(targetSchema())}\n`,
 };

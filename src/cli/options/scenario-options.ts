@@ -82,6 +82,10 @@ export const LOAD_OPTIONS = {
   'short-recovery': {
     doc: 'End the recovery period once the system has recovered, as a simulated soak of a server does',
   },
+  'load-delay': {
+    takes: 'TIME',
+    doc: 'Wait this long between the start of the nodes and the first operation, as for an election',
+  },
   'op-timeout': {
     takes: 'TIME',
     doc: `Time that a client waits for a response (default: ${DEFAULTS.opTimeoutS}s)`,
@@ -197,6 +201,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     recoveryRate: options.number('recovery-rate'),
     earlierRecoveries: options.list('earlier-recovery')?.map(parseRecoveryPeriod),
     shortRecovery: options.flag('short-recovery') || undefined,
+    loadDelayS: options.duration('load-delay'),
     opTimeoutS: options.duration('op-timeout'),
     startTimeoutS: options.duration('start-timeout'),
     testsFirstStart: options.flag('test-first-start') || undefined,

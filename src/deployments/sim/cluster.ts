@@ -10,6 +10,7 @@ import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeFacts } from '../../core/node-facts.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
@@ -52,6 +53,7 @@ export class SimCluster implements Cluster {
   inputDigests: readonly FileDigest[] = [];
   readonly #system: SimSystem;
   readonly #lateExits: SimLateExits;
+  readonly #writers: ReadonlySet<NodeId>;
 
   constructor(spec: ClusterSpec, createSystem: SimSystemFactory = (world) => new EnvSystem(world, spec)) {
     this.nodes = spec.nodes;
@@ -99,10 +101,12 @@ export class SimCluster implements Cluster {
     const watched = spec.needs?.includes('disk.full') ? this.#lateExits.watch(own) : own;
     const faults = { ...watched, deploys, ...system.faults };
     this.recovery = system.recovery;
-    this.fileCalls = countFileCalls(
+    const { counts, writers } = countFileCalls(
       this.world,
       (node) => !own.process.isDown(node) && !system.supervisor?.viewOf(node).isStarting,
     );
+    this.fileCalls = counts;
+    this.#writers = writers;
     this.faults = this.recovery === undefined ? faults : supervisedFaults(faults, () => system.supervisor);
   }
 
@@ -156,6 +160,20 @@ export class SimCluster implements Cluster {
     return this.nodes
       .flatMap((first, i) => this.nodes.slice(i + 1).map((second) => [first, second] as const))
       .filter(([first, second]) => hasSent(first, second) || hasSent(second, first));
+  }
+
+  nodeFacts(): readonly NodeFacts[] | undefined {
+    if (this.#system.serverOf === undefined) return undefined;
+    return this.nodes.map((id) => {
+      const { programs, callees } = this.world.machine(id);
+      return {
+        id,
+        programs: [...programs],
+        callees: this.nodes.filter((other) => other !== id && callees.has(other)),
+        writesFiles: this.#writers.has(id),
+        isSpared: this.#system.serverOf!(id)?.view?.isSpared === true,
+      };
+    });
   }
 
   nativeFiles(): readonly string[] {

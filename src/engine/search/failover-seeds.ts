@@ -8,7 +8,7 @@ import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL, areFaultsDrawn, swarmNemeses } from '../seeds/swarm.ts';
-import { areOpen } from './strategies.ts';
+import { areOpen } from './open-options.ts';
 
 /** These seeds override nothing that the user has given, and leave at least one seed to other faults. */
 export async function failoverSeeds(

@@ -1,53 +1,101 @@
 /**
- * Shares the cost of a search among its strategies. Seeds differ tenfold in cost, so with shares of the seeds
- * the most expensive kind would take most of the time. Cost is counted in simulated events, which unlike CPU
- * time are the same in every run.
+ * Shares the cost of a search among its recipes. Seeds differ tenfold in cost, so with shares of the seeds
+ * the most expensive recipe would take most of the time. Cost is counted in simulated events, which unlike
+ * CPU time are the same in every run.
  */
-import { EXPECTED_COSTS, type Shares, STRATEGIES, type Strategy } from './strategies.ts';
+import type { RecipeCoverage } from '../../views/search.ts';
+import type { Recipe } from './recipe.ts';
 
 interface Account {
   started: number;
-  /** The seeds whose cost is known, and their sum. */
-  measured: number;
+  finished: number;
+  unknown: number;
+  /** The simulated events of the finished seeds. */
   events: number;
 }
 
+/** Until every recipe has run once, none runs more often than this. */
+const EARLY_ROUNDS_MAX = 2;
+
+/** The share of its next round that a recipe is charged in advance. With less, first rounds come sooner. */
+const LOOK_AHEAD = 0.3;
+
 export class Ledger {
-  readonly #accounts: ReadonlyMap<Strategy, Account> = new Map(
-    STRATEGIES.map((strategy) => [strategy, { started: 0, measured: 0, events: 0 }]),
-  );
+  readonly #accounts = new Map<Recipe, Account>();
+  readonly #workloadCount: number;
 
-  /** The strategy that would be furthest behind its share halfway through its next seed. */
-  furthestBehind(shares: Shares): Strategy {
-    const unit = this.#eventsPerUnit();
-    const lead = (strategy: Strategy): number => {
-      const { started, measured, events } = this.#accounts.get(strategy)!;
-      const cost = measured > 0 ? events / measured : EXPECTED_COSTS[strategy] * unit;
-      return ((started + 0.5) * cost) / shares[strategy]!;
+  constructor(workloadCount: number) {
+    this.#workloadCount = workloadCount;
+  }
+
+  /**
+   * The recipe that would be furthest behind its share early in its next round. Among recipes that
+   * have not run, that is the one that is cheapest for its weight.
+   */
+  due(weights: ReadonlyMap<Recipe, number>): Recipe {
+    const recipes = [...weights.keys()];
+    const unfinished = recipes.find((recipe) => !Number.isInteger(this.rounds(recipe)));
+    if (unfinished !== undefined) return unfinished;
+    const hasUntried = recipes.some((recipe) => this.rounds(recipe) === 0);
+    const eventsPerUnit = this.#eventsPerUnit();
+    const lead = (recipe: Recipe): number => {
+      const { finished, events } = this.#account(recipe);
+      const cost = finished > 0 ? events / finished / eventsPerUnit : recipe.cost;
+      // A recipe that tests nothing, even after it has adapted, leaves most of its share to the others.
+      const weight = weights.get(recipe)! / Math.max(1, this.misses(recipe)) ** 2;
+      return ((this.rounds(recipe) + LOOK_AHEAD) * cost) / weight;
     };
-    return STRATEGIES.filter((strategy) => shares[strategy] !== undefined).reduce((best, each) =>
-      lead(each) < lead(best) ? each : best,
-    );
+    return recipes
+      .filter((recipe) => !hasUntried || this.rounds(recipe) < EARLY_ROUNDS_MAX)
+      .reduce((best, each) => (lead(each) < lead(best) ? each : best));
   }
 
-  /** Counts a seed of the strategy, and returns the number of its seeds before this one. */
-  start(strategy: Strategy): number {
-    return this.#accounts.get(strategy)!.started++;
+  /** Counts a seed of the recipe, and returns the number of its seeds before this one. */
+  start(recipe: Recipe): number {
+    return this.#account(recipe).started++;
   }
 
-  add(strategy: Strategy, events: number): void {
-    const account = this.#accounts.get(strategy)!;
-    account.measured++;
+  finish(recipe: Recipe, events: number, isUnknown: boolean): void {
+    const account = this.#account(recipe);
+    account.finished++;
     account.events += Math.max(1, events);
+    if (isUnknown) account.unknown++;
   }
 
-  /** Converts an expected cost into events. */
+  /** The result has a fraction while some workloads have yet to start the recipe's latest round. */
+  rounds(recipe: Recipe): number {
+    return this.#account(recipe).started / this.#seedsPerRound(recipe);
+  }
+
+  /** By how many the recipe's seeds that tested nothing outnumber its others. */
+  misses(recipe: Recipe): number {
+    const { finished, unknown } = this.#account(recipe);
+    return Math.max(0, 2 * unknown - finished);
+  }
+
+  coverage(recipe: Recipe): RecipeCoverage {
+    const { finished, unknown } = this.#account(recipe);
+    const missingSeeds = Math.max(0, this.#seedsPerRound(recipe) - finished);
+    return { name: recipe.name, seeds: finished, unknownSeeds: unknown, missingSeeds };
+  }
+
+  #seedsPerRound({ isPerWorkload }: Recipe): number {
+    return isPerWorkload ? this.#workloadCount : 1;
+  }
+
+  #account(recipe: Recipe): Account {
+    if (!this.#accounts.has(recipe))
+      this.#accounts.set(recipe, { started: 0, finished: 0, unknown: 0, events: 0 });
+    return this.#accounts.get(recipe)!;
+  }
+
+  /** Converts events into the unit of `Recipe.cost`. */
   #eventsPerUnit(): number {
     let [events, units] = [0, 0];
-    for (const [strategy, account] of this.#accounts) {
+    for (const [{ cost }, account] of this.#accounts) {
       events += account.events;
-      units += account.measured * EXPECTED_COSTS[strategy];
+      units += account.finished * cost;
     }
-    return units === 0 ? 1 : events / units;
+    return events / units;
   }
 }

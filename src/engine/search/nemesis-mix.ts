@@ -11,7 +11,6 @@ import type { Random } from '../../core/random.ts';
 import { isCrash, isPartition, nemesisKind, ofKind } from '../../run/adaptive/kinds.ts';
 import { rivalOf } from '../../run/resolve/resolve-faults.ts';
 import { inTurn } from './in-turn.ts';
-import type { Choice } from './strategies.ts';
 
 const OUTAGE_COUNTS = [1, 1, 1, 1, 2, 2, 2, 3, 5];
 /** Partitions and crashes expose the most bugs. Other outages have the weight 1. */
@@ -34,14 +33,6 @@ const DISTORTION_RATIOS: Partial<Record<FaultKind, number>> = {
   'disk-slow': 0.25,
   membership: 0.3,
 };
-
-const CORES: readonly (readonly FaultKind[])[] = [
-  ['partition'],
-  ['partition', 'kill'],
-  ['partition', 'power'],
-  ['partition', 'power'],
-  ['kill', 'power'],
-];
 
 /** Each joins the core in one of this many adaptive seeds. The rest share one place. */
 const COMPANY_EVERY: Partial<Record<FaultKind, number>> = {
@@ -73,17 +64,17 @@ export function cutNemeses(possible: readonly Nemesis[], random: Random): readon
  */
 export function adaptiveNemeses(
   possible: readonly Nemesis[],
-  { turn, isEarly }: Choice,
+  { core: kinds, turn, hasGuest }: { core: readonly FaultKind[]; turn: number; hasGuest: boolean },
   random: Random,
 ): readonly Nemesis[] {
-  const core = inTurn(CORES, turn, 'core').flatMap((kind) => possible.filter(ofKind(kind)));
+  const core = kinds.flatMap((kind) => possible.filter(ofKind(kind)));
   const others = possible.filter((each) => !isPartition(each) && !isCrash(each));
   const rest = others.filter((each) => lookUp(COMPANY_EVERY, each) === undefined);
   const company = others.filter((each) => {
     const turns = Array.from({ length: lookUp(COMPANY_EVERY, each) ?? 0 }, (_, i) => i === 0);
-    return turns.length > 0 && inTurn(turns, turn, each.name);
+    return turns.length > 0 && inTurn(turns, turn, `${kinds} ${nemesisKind(each)}`);
   });
-  const guests = rest.length === 0 || isEarly ? [] : [inTurn(rest, turn, 'guest')];
+  const guests = rest.length === 0 || !hasGuest ? [] : [inTurn(rest, turn, `${kinds} guest`)];
   const chosen = [...core, ...company, ...guests];
   return chosen.length > 0 ? chosen : mixNemeses(possible, random);
 }

@@ -20,13 +20,11 @@ const EVERY_OPS_MIN = 20;
 export class RareCalls {
   /** For each call, the totals of the runs that reached it, or that were long enough to reach it. */
   readonly #totals = new Map<RewriteStep, { count: number; seconds: number; ops: number }>();
-  #hasWritten = false;
 
   /** Adds a run, with its successful operations. */
   add(calls: FileCallCounts, ops: number, durationMs: number): void {
-    this.#hasWritten ||= calls.write !== undefined;
     const seconds = durationMs / 1000;
-    const due = this.list()?.filter(({ everyS, everyOps }) => seconds >= everyS && ops >= everyOps) ?? [];
+    const due = this.list().filter(({ everyS, everyOps }) => seconds >= everyS && ops >= everyOps);
     for (const step of REWRITE_STEPS) {
       if (calls[step] === undefined && !due.some((each) => each.step === step)) continue;
       const total = this.#totals.get(step) ?? { count: 0, seconds: 0, ops: 0 };
@@ -37,9 +35,7 @@ export class RareCalls {
     }
   }
 
-  /** The list is undefined until a server has written a file. */
-  list(): readonly RareCall[] | undefined {
-    if (!this.#hasWritten) return undefined;
+  list(): readonly RareCall[] {
     return [...this.#totals]
       .map(([step, { count, seconds, ops }]) => ({ step, everyS: seconds / count, everyOps: ops / count }))
       .filter(({ everyOps }) => everyOps >= EVERY_OPS_MIN);

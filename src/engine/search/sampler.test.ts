@@ -3,91 +3,115 @@ import { expect, it } from 'vitest';
 import { Catalog } from '../../catalog.ts';
 import { isBurst } from '../../core/burst.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
-import { clientNodesOf } from '../../target/server-target.ts';
 import { scenarioOf } from '../seeds/seed.ts';
+import { BRANCH_RECIPE, RECIPES } from './recipes.ts';
 import { sampleScenario } from './sampler.ts';
-import { briefSeed } from './short-seeds.ts';
 
 const catalog = new Catalog();
-const REPLICATED = { kind: 'replicated', links: [], neededNodes: [] };
+const ALONE = { calls: [], replicas: [], dependencies: [], stores: [], workers: [], rareCalls: [] };
+const LAYERED = {
+  ...ALONE,
+  calls: [['front-2', 'store-1']],
+  dependencies: ['store-1'],
+  stores: ['store-1'],
+  workers: ['front-2'],
+};
 const SERVICE = fileURLToPath(new URL('../../../test/fixtures/retrying-service/target.mjs', import.meta.url));
 
-function sample(input, count = 20, strategy = 'timed', shape = undefined) {
-  const one = (seed) => sampleScenario(input, { strategy, seed, turn: seed, isEarly: false, shape }, catalog);
+function sample(input, count = 20, recipe = 'random-faults', facts = undefined, misses = 0) {
+  const one = (seed) =>
+    sampleScenario(input, { recipe, count: seed, turn: seed, misses, facts }, seed, catalog);
   return Promise.all(Array.from({ length: count }, (_, seed) => one(seed)));
 }
 
 it('checks that operations are answered in a seed without faults', async () => {
-  const [scenario] = await sample({ target: 'log', workload: 'set' }, 1, 'fault-free');
+  const [scenario] = await sample({ target: 'log', workload: 'set' }, 1, 'light-load');
   expect(scenario.nemeses).toEqual([]);
   expect(reproduceCommand(scenario)).toContain(' --also-check answered ');
-  const [withOwnChecker] = await sample({ target: 'log', workload: 'queue' }, 1, 'fault-free');
+  const [withOwnChecker] = await sample({ target: 'log', workload: 'queue' }, 1, 'light-load');
   expect([withOwnChecker.nemeses, withOwnChecker.extraCheckers]).toEqual([[], undefined]);
 });
 
 it("has no seeds without faults for a user's workload on a bundled target", async () => {
   const workload = fileURLToPath(new URL('../../../workloads/register.ts', import.meta.url));
-  const [scenario] = await sample({ target: 'raft', workload }, 1, 'fault-free');
+  const [scenario] = await sample({ target: 'raft', workload }, 1, 'light-load');
   expect(scenario.nemeses).not.toEqual([]);
 });
 
 it('pairs every nemesis with a partition or a crash within one round of adaptive seeds', async () => {
   const all = new Set((await sample({ target: 'raft' }, 150)).flatMap(({ nemeses }) => nemeses));
-  const mixes = (await sample({ target: 'raft' }, all.size, 'adaptive')).map(({ nemeses }) => nemeses);
+  const mixes = (
+    await Promise.all(
+      ['leader-kills', 'leader-power'].map((recipe) => sample({ target: 'raft' }, all.size, recipe)),
+    )
+  )
+    .flat()
+    .map(({ nemeses }) => nemeses);
   expect(new Set(mixes.flat())).toEqual(all);
   for (const mix of mixes) expect(mix.join()).toMatch(/partition|kill/);
 });
 
-it('gives each nemesis that is no crash a brief seed of its own', async () => {
-  const target = fileURLToPath(new URL('../../../examples/npm/http-proxy/target.ts', import.meta.url));
-  const mixes = (await sample({ target, on: 'sim' }, 10, 'brief', REPLICATED)).map(({ nemeses }) =>
-    nemeses.join(),
-  );
-  expect(mixes.sort()).toEqual(
+const ON_SERVICE = { target: SERVICE, on: 'sim' };
+
+it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE))(
+  '$name keeps the options that it does not decide',
+  async ({ name, decides }) => {
+    const given = {
+      opTimeoutS: 7,
+      ...(!decides.includes('load') && { rate: 9, timeLimitS: 3 }),
+      ...(!decides.includes('recovery') && { recoveryS: 4 }),
+      ...(!decides.includes('faults') && { nemeses: [decides.includes('steps') ? 'step' : 'pause'] }),
+    };
+    for (const scenario of await sample({ ...ON_SERVICE, ...given }, 3, name, LAYERED, 1))
+      expect(scenario).toMatchObject(given);
+  },
+);
+
+it('gives each nemesis that is no crash a seed of its own', async () => {
+  const scenarios = [
+    ...(await sample(ON_SERVICE, 8, 'brief-faults', ALONE)),
+    ...(await sample(ON_SERVICE, 2, 'broken-connections', ALONE)),
+  ];
+  expect(scenarios.map(({ nemeses }) => nemeses.join()).sort()).toEqual(
     'clock disconnect disk-full disk-slow drop packet partition pause reset restart'.split(' '),
   );
 });
 
-it('aims the brief faults of services at one link, or at the disks that everything needs', async () => {
-  const shape = { kind: 'services', links: [['store-1', 'front-2']], neededNodes: ['store-1'] };
-  const scenarios = await sample({ target: SERVICE, on: 'sim' }, 48, 'brief', shape);
+it('aims brief faults at one link to a dependency, or at the disks of the stores', async () => {
+  const scenarios = await sample(ON_SERVICE, 8, 'brief-faults', LAYERED);
   const of = (name) => scenarios.find(({ nemeses }) => nemeses.join() === name);
   expect(Object.values(of('partition').nemesisOptions).sort()).toEqual(['front-2', 'store-1']);
-  expect([of('disk-full').nemesisTargets, of('kill').nemesisTargets]).toEqual([['store-1'], []]);
-});
-
-it('begins the brief seeds of services with a crash of the stores, and then pauses the workers', async () => {
-  const links = ['front-1', 'worker-1'].map((node) => [node, 'store-1']);
-  const shape = { kind: 'services', links, neededNodes: ['store-1'] };
-  const { plugin } = await catalog.target(SERVICE);
-  const possible = (await catalog.all('nemesis')).filter(({ isOptIn }) => !isOptIn);
-  const seed = { input: {}, shape, isLoadOpen: true, clientNodes: clientNodesOf(plugin, plugin.nodeCount) };
-  expect([0, 1].map((turn) => briefSeed({ ...seed, turn }, possible))).toMatchObject([
-    { nemeses: ['power'], nemesisTargets: ['all', 'store-1'] },
-    { nemeses: ['pause'], nemesisTargets: ['all', 'worker-1'] },
-  ]);
-});
-
-it('follows a full disk with a crash within twelve brief seeds', async () => {
-  const scenarios = await sample({ target: SERVICE, on: 'sim' }, 12, 'brief', {
-    ...REPLICATED,
-    kind: 'single',
-  });
-  expect(
-    scenarios.filter(({ nemeses }) => nemeses.length === 2 && nemeses.includes('disk-full')),
-  ).not.toEqual([]);
+  expect([of('disk-full').nemesisTargets, of('pause').nemesisTargets]).toEqual([['store-1'], []]);
 });
 
 it.each([
-  [{}, true],
-  [{ rate: 50 }, false],
-  [{ timeLimitS: 3 }, false],
-])('requires answers in every fault-free seed that is no burst: %j', async (given, expected) => {
-  const open = { strategy: 'fault-free', turn: 0, isEarly: true, shape: REPLICATED };
-  const scenario = await scenarioOf(
-    { input: { target: SERVICE, on: 'sim', ...given }, seed: 0, open },
-    catalog,
-  );
+  ['store-power', { nemeses: ['power'], nemesisTargets: ['all', 'store-1'] }],
+  ['backlog', { nemeses: ['pause'], nemesisTargets: ['all', 'front-2'] }],
+  ['dependency-down', { rate: 1, schedule: { faults: [{ fault: 'kill', on: ['store-1'], forS: 70 }] } }],
+])('aims %s at its group of nodes', async (recipe, expected) => {
+  expect(await sample(ON_SERVICE, 1, recipe, LAYERED)).toMatchObject([expected]);
+});
+
+it('follows a full disk and a wrong clock with a crash', async () => {
+  const mixes = (await sample(ON_SERVICE, 2, 'crash-after-damage', ALONE)).map(({ nemeses }) => nemeses);
+  expect(mixes.flat()).toEqual(expect.arrayContaining(['disk-full', 'clock']));
+  for (const mix of mixes) expect(mix.join()).toMatch(/kill|power|crash-point/);
+});
+
+it('adapts a recipe that has tested nothing', async () => {
+  const after = async (recipe, misses) =>
+    (await sample(ON_SERVICE, 1, recipe, { ...LAYERED, servesLate: true }, misses))[0];
+  expect(reproduceCommand(await after('burst', 1))).toMatch(/--concurrency 64 .*--load-delay 5 /);
+  expect(await after('burst', 2)).toMatchObject({ concurrency: 32 });
+  expect((await after('store-power', 1)).timeLimitS).toBe(2 * (await after('store-power', 0)).timeLimitS);
+});
+
+it.each([
+  ['burst', true],
+  ['light-load', false],
+])('requires answers in every fault-free seed that is no burst: %s', async (recipe, expected) => {
+  const open = { recipe, count: 0, turn: 0, misses: 0, facts: ALONE };
+  const scenario = await scenarioOf({ input: ON_SERVICE, seed: 0, open }, catalog);
   expect(isBurst(scenario)).toBe(expected);
   expect(scenario.extraCheckers).toEqual(expected ? undefined : ['answered', 'client-errors']);
 });
@@ -108,7 +132,10 @@ it('tries the sampled values of a setting only in their workloads, and only unle
 });
 
 it('samples long outages, and stalls in turn', async () => {
-  const scenarios = await sample({ target: 'raft' }, 2, 'long');
+  const scenarios = [
+    ...(await sample({ target: 'raft' }, 1, 'long-faults')),
+    ...(await sample({ target: 'raft' }, 1, 'long-stalls')),
+  ];
   expect(scenarios.map(({ triggers }) => triggers)).toEqual([undefined, ['any']]);
   expect(scenarios[1].nemeses.join()).toMatch(/^(pause|partition)$/);
   for (const { nemesisIntervalS } of scenarios) expect(nemesisIntervalS).toBeGreaterThan(5);

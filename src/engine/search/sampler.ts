@@ -1,83 +1,40 @@
-/**
- * Samples the fresh scenarios of a guided soak. It refines the swarm of `../seeds/swarm.ts` to find more per
- * CPU second: heavy runs are short, the recovery period has little load, and faults are aimed by triggers.
- */
+/** Turns a recipe and a seed into a scenario. The swarm samples what neither the user nor the recipe sets. */
 
 import type { Catalog } from '../../catalog.ts';
-import { isBurst } from '../../core/burst.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { ANY_TRIGGER } from '../../core/faults/trigger.ts';
-import { KeyedRandom, type Random } from '../../core/random.ts';
+import { KeyedRandom } from '../../core/random.ts';
 import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve/resolve-search.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
-import { isServer, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
+import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { withGuidedDraws } from '../../target/resolve-settings.ts';
-import { clientNodesOf } from '../../target/server-target.ts';
-import { ALL, type NemesisChoice, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
+import { ALL, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
-import { adaptiveNemeses, cutNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
-import { BURST_LOAD, briefSeed, stepsSeed } from './short-seeds.ts';
-import { areOpen, type Choice, LONG_PACES } from './strategies.ts';
+import { mixNemeses } from './nemesis-mix.ts';
+import { areOpen, openOptions } from './open-options.ts';
+import type { Choice, Draw, Load, Recipe, SystemFacts } from './recipe.ts';
+import { BURST_RECIPE, recipeNamed } from './recipes.ts';
 
-interface Load {
-  readonly rate: number;
-  readonly timeLimitS: number;
-  readonly threads: readonly string[];
-}
-
-const FEW = ['1n', '2n', '3n'];
-const LIGHT: Load = { rate: 10, timeLimitS: 30, threads: FEW };
-const MODERATE: Load = { rate: 30, timeLimitS: 20, threads: FEW };
-const BUSY: Load = { rate: 120, timeLimitS: 12, threads: FEW };
-const HEAVY: Load = { rate: 400, timeLimitS: 6, threads: ['2n', '3n', '6n'] };
-const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
-/** Long runs meet many faults and heavy ones much concurrency. Each costs about the same CPU time. */
-const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
-/** A run without faults has no recovery period, so it must be long enough for the workload by itself. */
-const CALM_LOADS = [LIGHT, MODERATE, BUSY];
-/** Few operations, but time enough for an election. */
-const SERVER_CALM_LOADS = [{ ...LIGHT, timeLimitS: 12 }];
-const CALM_EVERY = 3;
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
-const RECOVERY_RATE = 25;
-/** Triggered faults are brief and end the regular ones early, so the other seeds supply the long outages. */
-const TRIGGERED_RATIO = 0.5;
-/** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
-const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
-
-/** Enough clients that some are free while others wait for an isolated node. */
-const ADAPTIVE_THREADS = ['4n', '6n', '12n'];
-/** The interval is about the time in which systems fail over. The pace adapts if they need less. */
-const ADAPTIVE_PACES = [
-  { nemesisIntervalS: 1, rate: 20, timeLimitS: 40 },
-  { nemesisIntervalS: 1, rate: 30, timeLimitS: 30 },
-  { nemesisIntervalS: 1, rate: 30, timeLimitS: 30 },
-  { nemesisIntervalS: 1, rate: 80, timeLimitS: 15 },
-  { nemesisIntervalS: 2, rate: 20, timeLimitS: 40 },
-  { nemesisIntervalS: 4, rate: 10, timeLimitS: 60 },
-] as const;
-/** The first seeds are short, so that a bug which any run shows is reported at once. */
-const EARLY_PACE = { nemesisIntervalS: 1, rate: 30, timeLimitS: 10 } as const;
-/** One in this many long seeds of a server is very long. An `Env` program can shorten its timeouts. */
-const VERY_LONG_EVERY = 3;
-/** Under this pace, each triggered fault waits until the services work again. */
-const LONG_CUTS = { nemesisIntervalS: 6, timeLimitS: 60, rate: 5, pace: 'brief' } as const;
-const LOW_RECOVERY_RATE = 10;
-
-export interface SeedRequest extends Choice {
-  readonly seed: number;
-}
-
-/** What a strategy samples; the user's input overrides it. */
-interface Sample {
-  readonly defaults: Partial<ScenarioInput>;
-  readonly choose: NemesisChoice;
-  readonly isTriggered: boolean;
-}
+const RECOVERY_RATE = { random: 25, paced: 10 } as const;
+/** Most systems have elected a leader by then. A longer seed does not wait, and tests the election too. */
+const LOAD_DELAY_S = 5;
+/** A recipe that has tested nothing runs longer, up to this factor and this time limit. */
+const STRETCH = { factorMax: 4, timeLimitSMax: 20 } as const;
+const DEFAULT_LOAD: Load = { rate: 10, timeLimitS: SOAK_TIME_LIMIT_S };
+const NO_FACTS: SystemFacts = {
+  calls: [],
+  replicas: [],
+  dependencies: [],
+  stores: [],
+  workers: [],
+  rareCalls: [],
+  servesLate: false,
+};
 
 interface Subject {
   readonly input: ScenarioInput;
@@ -88,43 +45,97 @@ interface Subject {
 /** Explicit inputs are kept; the rest is sampled from the seed. */
 export async function sampleScenario(
   input: ScenarioInput,
-  request: SeedRequest,
+  choice: Choice,
+  seed: number,
   catalog: Catalog,
 ): Promise<Scenario> {
-  const { seed, strategy } = request;
   const { plugin: target } = await catalog.target(input.target);
   const served = Object.keys(target.clients);
-  const workload = input.workload === ALL ? workloadOf(request, served) : input.workload;
-  const subject = { input, target, workload: workload ?? served[0]! };
-  const random = new KeyedRandom(seed, 'search').at(0);
-  const isShort = strategy === 'steps' || strategy === 'brief' || getsBurstLoad(request, subject);
-  const { defaults, choose, isTriggered } = isShort
-    ? {
-        defaults: await shortDefaults(request, subject, random, catalog),
-        choose: mixNemeses,
-        isTriggered: false,
-      }
-    : sample(request, subject, random);
-  const settings = withGuidedDraws(target, { given: input.settings ?? {}, workload: subject.workload, seed });
+  const workloads = input.workload === ALL ? served : [input.workload ?? served[0]!];
+  const workload = workloadInTurn(choice, workloads);
+  const subject = { input, target, workload };
+  const chosen = recipeNamed(choice.recipe);
+  // A test command has a load of its own, so it cannot send a burst.
+  const recipe = workload === TEST_COMMANDS && chosen === BURST_RECIPE ? recipeNamed('light-load') : chosen;
+  const round = Math.floor(choice.count / (recipe.isPerWorkload ? workloads.length : 1));
+  const draw: Draw = {
+    ...choice,
+    round,
+    facts: choice.facts ?? NO_FACTS,
+    load: loadInTurn(recipe, { ...choice, round }, subject),
+    open: openOptions(input, target),
+    possible: await possibleNemeses({ ...input, workload }, true, catalog),
+    areNemesesGiven: input.nemeses !== undefined,
+    random: new KeyedRandom(seed, 'search').at(0),
+  };
+  const { choose = mixNemeses, isTriggered, checksAnswers, ...options } = recipe.options(draw);
+  const defaults = fittedToTarget(options, draw, subject);
   const rivals = await rivalsIn(target, catalog);
   const scenario = await swarm(
     {
-      ...(subject.workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
+      ...(workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
       ...input,
-      settings,
-      ...(workload && { workload }),
+      settings: withGuidedDraws(target, { given: input.settings ?? {}, workload, seed }),
+      ...(input.workload === ALL && { workload }),
     },
     seed,
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),
   );
-  if (isShort || isBurst(scenario)) return scenario;
-  const faultFree = strategy === 'fault-free' ? await withoutFaults(scenario, target, catalog) : undefined;
-  if (faultFree !== undefined) return faultFree;
+  if (checksAnswers) return (await withoutFaults(scenario, target, catalog)) ?? scenario;
   // Triggers choose their own victims and times.
   const mayTrigger = areOpen(input.triggers, input.nemesisTargets, input.schedule);
   if (!isTriggered || !mayTrigger || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
+}
+
+/** Each workload has one of a recipe's first seeds, whichever seed the search began with. */
+function workloadInTurn({ recipe, count, turn }: Choice, workloads: readonly string[]): string {
+  return inTurn(workloads, count - (count % workloads.length) + (turn % workloads.length), recipe);
+}
+
+function loadInTurn(
+  recipe: Recipe,
+  { round, turn, misses }: Pick<Draw, 'round' | 'turn' | 'misses'>,
+  subject: Subject,
+): Load {
+  const [first = DEFAULT_LOAD] = recipe.loads;
+  if (recipe === BURST_RECIPE) return first;
+  const affordable = recipe.loads.filter(({ rate }) => rate <= rateMaxOf(subject));
+  const load =
+    round === 0 || affordable.length === 0 ? first : inTurn(affordable, turn, `${recipe.name} load`);
+  const stretchedS = Math.min(
+    load.timeLimitS * Math.min(2 ** misses, STRETCH.factorMax),
+    STRETCH.timeLimitSMax,
+  );
+  return {
+    ...load,
+    rate: Math.min(load.rate, rateMaxOf(subject)),
+    timeLimitS: Math.max(load.timeLimitS, stretchedS),
+  };
+}
+
+/** Adds the load to the options of a recipe, and adapts both to what is known about the target. */
+function fittedToTarget(
+  options: Partial<ScenarioInput>,
+  { load, open, facts }: Draw,
+  { input, target, workload }: Subject,
+): Partial<ScenarioInput> {
+  const isPaced = options.pace !== undefined || options.nemeses !== undefined;
+  // If the user has given a part of the load, the swarm's load suits faults at random times best.
+  if (!open.load && !isPaced) return options;
+  const { rate, timeLimitS, opTimeoutS } = { ...load, ...options };
+  const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload] ?? 0) : 0;
+  const recoveryRate = Math.min(rate, RECOVERY_RATE[isPaced ? 'paced' : 'random']);
+  return {
+    ...load,
+    ...options,
+    ...(opTimeoutS !== undefined && { opTimeoutS: Math.max(opTimeoutS, slowestOpS) }),
+    ...(input.rate === undefined && options.nemeses?.length !== 0 && { recoveryRate }),
+    ...(facts.servesLate && timeLimitS <= LOAD_DELAY_S && { loadDelayS: LOAD_DELAY_S }),
+    // The recipe may name any node that earlier seeds have had.
+    ...(facts.dependencies.length > 0 && { nodes: target.nodeCount }),
+  };
 }
 
 /** A test command is a whole process with a load of its own, so it keeps the default rate and timeout. */
@@ -136,25 +147,8 @@ function forCommands(defaults: Partial<ScenarioInput>): Partial<ScenarioInput> {
     opTimeoutS: _timeout,
     ...rest
   } = defaults;
+  if (rest.schedule !== undefined) return rest;
   return { ...rest, timeLimitS: Math.min(rest.timeLimitS ?? Infinity, SOAK_TIME_LIMIT_S) };
-}
-
-/** Each workload has one seed of each round, whichever seed the search began with. */
-function workloadOf({ strategy, turn, round }: Choice, served: readonly string[]): string {
-  return inTurn(
-    served,
-    round === undefined ? turn : round * served.length + (turn % served.length),
-    strategy,
-  );
-}
-
-/** A workload's first fault-free seed is a burst, as are most others. The rest have a light load. */
-function getsBurstLoad(
-  { strategy, turn, round = turn, shape }: Choice,
-  { input, workload }: Subject,
-): boolean {
-  if (workload === TEST_COMMANDS) return false;
-  return strategy === 'fault-free' && shape !== undefined && round % CALM_EVERY !== 1 && isLoadOpen(input);
 }
 
 /** The nemeses that the user has named, or else those from which seeds are sampled. */
@@ -167,79 +161,6 @@ export async function possibleNemeses(
   const rivals = isGuided && input.nemeses === undefined ? await rivalsIn(target, catalog) : [];
   const possible = withRivals(await swarmNemeses(input, catalog), rivals);
   return possible.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-}
-
-/** A load is sampled as a whole: the rate of a short run would make a long one expensive. */
-function isLoadOpen({ rate, timeLimitS, schedule, quiet, rotates }: ScenarioInput): boolean {
-  return areOpen(rate, timeLimitS, schedule, quiet, rotates);
-}
-
-async function shortDefaults(
-  request: SeedRequest,
-  subject: Subject,
-  random: Random,
-  catalog: Catalog,
-): Promise<Partial<ScenarioInput>> {
-  const { input, target, workload } = subject;
-  if (request.strategy === 'fault-free') return { ...BURST_LOAD, nemeses: [], nemesisTargets: [] };
-  const clientNodes = isServer(target) ? clientNodesOf(target, input.nodes ?? target.nodeCount) : [];
-  const seed = { ...request, input, isLoadOpen: isLoadOpen(input), clientNodes, random };
-  const load =
-    request.strategy === 'steps'
-      ? stepsSeed(seed)
-      : briefSeed(seed, await possibleNemeses({ ...input, workload }, true, catalog));
-  return { ...load, ...rates(load.rate, subject) };
-}
-
-function sample(request: SeedRequest, subject: Subject, random: Random): Sample {
-  const { strategy, turn, shape } = request;
-  const { input } = subject;
-  if (strategy === 'long') {
-    // Step faults already pause services for long, and any untriggered fault would keep them down.
-    if (shape?.kind === 'services') return { defaults: LONG_CUTS, choose: cutNemeses, isTriggered: true };
-    // Triggers stall a node in the middle of a procedure, such as between checking a lease and using it.
-    const areStalls = turn % 2 === 1;
-    const choose = areStalls ? stallNemeses : mixNemeses;
-    const isVeryLong = shape !== undefined && turn % VERY_LONG_EVERY === VERY_LONG_EVERY - 1;
-    return { defaults: LONG_PACES[isVeryLong ? 'very-long' : 'long'], choose, isTriggered: areStalls };
-  }
-  const isTriggered = random.chance(TRIGGERED_RATIO);
-  if (strategy === 'adaptive') {
-    const defaults = adaptiveDefaults(request, subject, random);
-    const choose: NemesisChoice = (possible, choices) => adaptiveNemeses(possible, request, choices);
-    return { defaults, choose, isTriggered: isTriggered && !request.isEarly };
-  }
-  const calmLoads = shape === undefined ? CALM_LOADS : SERVER_CALM_LOADS;
-  const load = isLoadOpen(input) ? sampleLoad(strategy === 'timed' ? LOADS : calmLoads, subject, random) : {};
-  const isPaceOpen = !isTriggered && areOpen(input.triggers, input.nemesisTargets, input.schedule);
-  const pace = isPaceOpen && { nemesisIntervalS: sampleIntervalS(load, random) };
-  return { defaults: { ...load, ...pace }, choose: mixNemeses, isTriggered };
-}
-
-function adaptiveDefaults(
-  { isEarly, turn }: SeedRequest,
-  subject: Subject,
-  random: Random,
-): Partial<ScenarioInput> {
-  const { target, workload } = subject;
-  const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload] ?? 0) : 0;
-  const pace = isEarly ? EARLY_PACE : inTurn(ADAPTIVE_PACES, turn, 'pace');
-  return {
-    ...pace,
-    pace: 'adaptive',
-    nemesisTargets: [],
-    opTimeoutS: Math.max(random.pick([1, 1, 3]), slowestOpS),
-    concurrency: random.pick(ADAPTIVE_THREADS),
-    ...rates(pace.rate, subject),
-  };
-}
-
-function rates(wanted: number, subject: Subject): Partial<ScenarioInput> {
-  const rate = Math.min(wanted, rateMaxOf(subject));
-  return {
-    rate,
-    ...(subject.input.rate === undefined && { recoveryRate: Math.min(rate, LOW_RECOVERY_RATE) }),
-  };
 }
 
 /**
@@ -277,22 +198,7 @@ function withRivals(possible: readonly Nemesis[], rivals: readonly Nemesis[]): r
   return [...possible, ...rivals.filter((each) => rivalOf(each, possible) !== undefined)];
 }
 
-/** A short run still gets a few faults. */
-function sampleIntervalS({ timeLimitS = Infinity }: Partial<ScenarioInput>, random: Random): number {
-  return random.pick(UNTRIGGERED_INTERVALS_S.filter((intervalS) => 2.5 * intervalS <= timeLimitS));
-}
-
 function rateMaxOf({ target, workload }: Subject): number {
   const own = target.kind === 'env' ? target.defaultRateMax?.[workload] : undefined;
   return own ?? traitsOf(target).sampledRateMax;
-}
-
-function sampleLoad(loads: readonly Load[], subject: Subject, random: Random): Partial<ScenarioInput> {
-  if (traitsOf(subject.target).hasOwnPace) return {};
-  const rateMax = rateMaxOf(subject);
-  const { rate, timeLimitS, threads } = random.pick(
-    loads.filter((each) => each === LIGHT || each.rate <= rateMax),
-  );
-  const recovery = rate > RECOVERY_RATE && { recoveryRate: RECOVERY_RATE };
-  return { rate, timeLimitS, concurrency: random.pick(threads), ...recovery };
 }

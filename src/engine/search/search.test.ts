@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
+import { BURST } from '../../core/burst.ts';
 import { WAIT } from '../pool/batch.ts';
-import { OrderedSearch, Search } from './search.ts';
+import { OrderedSearch, recipeName, Search } from './search.ts';
 
 const RARE_SEED = 5;
-const strategyOf = (spec) => spec.open?.strategy ?? 'branch';
 
 /** Every run reaches one common state, and one run also a rare state at 4 s. */
-function outcomeOf(spec, costs, usedLinks) {
+function outcomeOf(spec, costs, nodeFacts) {
   const scenario = spec.scenario ?? { seed: spec.seed, nemeses: ['kill'], timeLimitS: 10 };
   const states = [[1, 1e9], ...(scenario.seed === RARE_SEED ? [[2, 4e9]] : [])];
-  const events = costs[strategyOf(spec)] ?? 1000 + (spec.seed % 7) * 100;
-  const traffic = { counts: { ok: 1 }, coverage: { usedLinks } };
+  const events = costs[recipeName(spec)] ?? 1000 + (spec.seed % 7) * 100;
+  const traffic = { counts: { ok: 1 }, coverage: { nodeFacts } };
   return { result: { valid: true, scenario, events, ...traffic }, wallMs: 0, states };
 }
 
 /** The seeds, if up to `inFlightMax` of them run at a time. */
-function specsWith({ inFlightMax = 1, costs = {}, input = {}, usedLinks = undefined }) {
+function specsWith({ inFlightMax = 1, costs = {}, input = {}, nodeFacts = undefined }) {
   const search = new OrderedSearch(
     new Search({ target: 'any', ...input }, { kind: 'server', nodeCount: 3 }, 0),
   );
@@ -24,7 +24,7 @@ function specsWith({ inFlightMax = 1, costs = {}, input = {}, usedLinks = undefi
   for (const job of search.jobs(0, 400)) {
     if (job !== WAIT) jobs.push(job);
     if (job === WAIT || jobs.length - done >= inFlightMax)
-      search.add(jobs[done], outcomeOf(jobs[done++].spec, costs, usedLinks));
+      search.add(jobs[done], outcomeOf(jobs[done++].spec, costs, nodeFacts));
   }
   return jobs.map(({ spec }) => spec);
 }
@@ -37,59 +37,74 @@ it('chooses the same seeds however far the workers run ahead', () => {
 
 it('branches early, just after the rarest state', () => {
   const branches = specsWith({}).filter((spec) => 'scenario' in spec);
-  expect(branches[0].seed).toBeLessThan(13);
+  expect(branches[0].seed).toBeLessThan(25);
   expect(branches.find(({ seed }) => seed > 20).scenario).toMatchObject({
     seed: RARE_SEED,
     forks: [{ atNs: 4.001e9 }],
   });
 });
 
-it('gives an expensive strategy fewer seeds, and so the same share of the cost', () => {
+it('gives an expensive recipe fewer seeds, and so the same share of the cost', () => {
   const shareOf = (cost) => {
-    const costs = { long: cost };
-    const events = specsWith({ costs }).map((spec) => [
-      strategyOf(spec),
-      outcomeOf(spec, costs).result.events,
-    ]);
-    const sum = (list) => list.reduce((total, [, each]) => total + each, 0);
-    return sum(events.filter(([strategy]) => strategy === 'long')) / sum(events);
+    const costs = { 'leader-kills': cost };
+    const sum = (specs) => specs.reduce((total, spec) => total + outcomeOf(spec, costs).result.events, 0);
+    const specs = specsWith({ costs });
+    return sum(specs.filter((spec) => recipeName(spec) in costs)) / sum(specs);
   };
-  expect(shareOf(1000)).toBeCloseTo(0.12, 1);
-  expect(shareOf(10_000)).toBeCloseTo(0.12, 1);
+  expect(shareOf(10_000)).toBeCloseTo(shareOf(1000), 1);
 });
 
-it('tries every strategy, except those that would override what the user has given', () => {
-  const used = (input) => [...new Set(specsWith({ input }).map(strategyOf))].sort().join(' ');
-  expect(used({})).toBe('adaptive branch brief fault-free long steps');
-  expect(used({ nemeses: ['kill'] })).toBe('adaptive branch brief long');
-  expect(used({ nemeses: ['none'] })).toBe('branch timed');
-  expect(used({ nemeses: ['step'] })).toBe('branch steps');
+it('runs every recipe once before any a third time', () => {
+  const names = specsWith({}).map(recipeName);
+  const lastFirstRun = Math.max(...names.map((name) => names.indexOf(name)));
+  const early = names.slice(0, lastFirstRun);
+  expect(Math.max(...early.map((name) => early.filter((each) => each === name).length))).toBe(2);
+});
+
+it('omits the recipes that would override what the user has given', () => {
+  const used = (input) => [...new Set(specsWith({ input }).map(recipeName))].sort().join(' ');
+  expect(used({ nemeses: ['kill'] })).not.toMatch(/burst|light-load|steps|store-power/);
+  expect(used({ nemeses: ['kill'] })).toMatch(/brief-faults.*leader-kills.*long-faults/);
+  expect(used({ nemeses: ['none'] })).toBe('branch random-faults');
+  expect(used({ nemeses: ['step'] })).toBe('branch racing-steps');
   for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }])
-    expect(used(given)).toBe('adaptive branch brief fault-free steps');
-  expect(used({ nemesisIntervalS: 1 })).toBe('branch fault-free timed');
-  expect(used({ pace: 'brief' })).toBe('branch brief fault-free');
+    expect(used(given)).not.toContain('long-');
+  expect(used({ rate: 50 })).not.toContain('burst');
+  expect(used({ nemesisIntervalS: 1 })).toBe('branch burst light-load random-faults');
+  expect(used({ pace: 'brief', nemeses: ['kill'] })).toBe('branch brief-faults');
 });
 
-it('begins with a burst, and follows the shape that it shows from the second seed on', () => {
-  const [first, ...others] = specsWith({ usedLinks: [], inFlightMax: 7 }).filter((spec) => 'open' in spec);
-  expect(first.open).toMatchObject({ strategy: 'fault-free', shape: { kind: 'replicated' } });
-  expect(new Set(others.map(({ open }) => open.shape.kind))).toEqual(new Set(['single']));
-  expect(others.map(strategyOf)).not.toContain('adaptive');
+it('begins with a burst, and follows the facts that it shows from the second seed on', () => {
+  const nodeFacts = ['n1', 'n2', 'n3'].map((id) => ({
+    id,
+    programs: [id],
+    callees: id === 'n3' ? [] : ['n3'],
+  }));
+  const names = specsWith({ nodeFacts, inFlightMax: 7 }).map(recipeName);
+  expect(names.slice(0, 2)).toEqual(['burst', 'failed-steps']);
+  expect(names.join()).not.toContain('leader-');
+});
+
+it('repeats a burst that the system did not serve, and tells the recipe so', () => {
+  const search = new Search({ target: 'any' }, { kind: 'server', nodeCount: 3 }, 0);
+  const scenario = { ...BURST, nemeses: [] };
+  const result = { valid: 'unknown', causes: [{ code: 'nothing-succeeded' }], counts: { ok: 0 }, scenario };
+  search.learn(search.next(0), { result });
+  expect(search.next(1).open).toMatchObject({ recipe: 'burst', misses: 1, facts: { servesLate: true } });
 });
 
 it('begins with faults if only a few seeds are planned', () => {
   const search = new Search({ target: 'any' }, { kind: 'server', nodeCount: 3 }, 0, 2);
-  expect([0, 1].map((seed) => strategyOf(search.next(seed)))).toEqual(['adaptive', 'adaptive']);
+  for (const seed of [0, 1]) expect(recipeName(search.next(seed))).toMatch(/^leader-/);
 });
 
-it('gives each workload of services the whole opening, round by round', () => {
+it('runs a recipe that depends on the requests for each workload, and counts it as tried only then', () => {
   const roles = { db: {}, api: { count: 2 } };
   const target = { kind: 'server', roles, clientRole: 'api', nodeCount: 3, clients: { a: {}, b: {} } };
   const search = new Search({ target: 'any', workload: 'all' }, target, 0);
-  const seeds = Array.from({ length: 12 }, (_, seed) => search.next(seed).open);
-  expect(seeds.map(({ strategy, round }) => `${strategy} ${round}`)).toEqual(
-    ['fault-free 0', 'steps 0', 'steps 1', 'brief 0', 'steps 2', 'brief 1'].flatMap((each) => [each, each]),
-  );
-  expect(search.openingSeeds).toBe(seeds.length);
-  expect(new Search({ target: 'any', nemeses: ['kill'] }, target, 0).openingSeeds).toBe(0);
+  const specs = Array.from({ length: 4 }, (_, seed) => search.next(seed));
+  expect(specs.map(recipeName)).toEqual(['burst', 'burst', 'failed-steps', 'failed-steps']);
+  for (const spec of specs.slice(0, 3)) search.learn(spec, outcomeOf(spec, {}));
+  const missing = Object.fromEntries(search.summary.recipes.map((each) => [each.name, each.missingSeeds]));
+  expect(missing).toMatchObject({ burst: 0, 'failed-steps': 1, 'slow-steps': 2, 'dependency-down': 1 });
 });

@@ -1,119 +1,150 @@
 /**
  * Chooses the seeds of a soak, of the library and of a cell of a suite. Each seed is an ordinary scenario,
- * which one command reproduces. A *strategy* is one way to sample a scenario.
+ * which one command reproduces. A *recipe* is one way to sample a scenario: faults, victims and a load.
  *
  * Take a soak of two API nodes and their database:
  *
  * 1. Each workload begins with a *burst*: conflicting requests for a moment, without faults. A burst finds
- *    plain races, and its traffic shows the system's *shape*. Here the API nodes talk only to the database.
- * 2. The shape selects the rest of the *opening* (`strategies.ts`). Here each workload gets step faults, such
- *    as a lost reply to a `COMMIT`, then long delays at steps, and then a power failure of the database.
- * 3. The shape also selects the shares of the strategies. The `Ledger` gives each further seed to the
- *    strategy that is furthest behind its share of the cost.
- * 4. `sampler.ts` turns the strategy and the seed into a scenario.
+ *    plain races, and shows that the API nodes call the database, which writes files.
+ * 2. The database is therefore a dependency and a store (`topology.ts`). The recipes that require those now
+ *    apply (`recipes.ts`), such as a lost reply to a `COMMIT`, a power failure, and an outage of a minute.
+ * 3. The `Ledger` gives each further seed to the recipe that is furthest behind its share of the cost.
+ * 4. `sampler.ts` turns the recipe and the seed into a scenario.
  *
- * A replicated system gets mostly adaptive seeds instead, and some *branches*. A branch repeats an earlier
- * run up to a rare state, which the `Corpus` selects, and continues from there with new random choices.
+ * Some seeds are *branches*. A branch repeats an earlier run up to a rare state, which the `Corpus` selects,
+ * and continues from there with new random choices.
  */
+import type { NodeFacts } from '../../core/node-facts.ts';
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
-import type { LoadedTarget } from '../../target/kinds.ts';
-import type { Shape } from '../../views/shape.ts';
+import { isServer, type LoadedTarget } from '../../target/kinds.ts';
+import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
+import type { SearchSummary, Topology } from '../../views/search.ts';
+import { isVoidBurst, type SeedResult } from '../../views/seed.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedJob, SeedOutcome } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL } from '../seeds/swarm.ts';
+import { applicableRecipes } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
 import { RareCalls } from './rare-calls.ts';
-import { assumedShape, observedShape } from './shape.ts';
-import { OPENINGS, type Strategy, sharesOf } from './strategies.ts';
+import type { Recipe, SystemFacts } from './recipe.ts';
+import { BRANCH_RECIPE, BURST_RECIPE, recipeNamed } from './recipes.ts';
+import { assumedTopology, type DeclaredNodes, mergedFacts, observedTopology } from './topology.ts';
 
 /** A seed of a soak ignores at least this many outcomes before it, and at least this share of all. */
 const LAG_MIN = 8;
 const LAG_RATIO = 0.25;
-const EARLY_TURNS = 2;
+/** Up to this many first seeds of a server run alone, until one has shown who calls whom. */
+const PROBES_MAX = 2;
 const NS_PER_MS = 1e6;
 
 export class Search {
-  /** Undefined unless the target is a server. */
-  shape: Shape | undefined;
   readonly #input: ScenarioInput;
   readonly #target: LoadedTarget;
   readonly #firstSeed: number;
-  readonly #ledger = new Ledger();
+  /** The planned seeds of each workload. */
+  readonly #roundCount: number;
+  /** Undefined unless the target is a server. */
+  readonly #declared: DeclaredNodes | undefined;
+  readonly #ledger: Ledger;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
-  readonly #links = new Map<string, Shape['links'][number]>();
-  readonly #workloadCount: number;
-  readonly #mayOpen: boolean;
-  #count = 0;
-  #burstCount = 0;
+  #nodeFacts: readonly NodeFacts[] = [];
+  #observed: Topology | undefined;
+  #servesLate = false;
 
   /** `seedCount` is the number of seeds that are planned. */
   constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number, seedCount = Infinity) {
+    const workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
     this.#input = input;
     this.#target = target;
     this.#firstSeed = firstSeed;
-    this.#workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
-    // A few seeds must all have faults, or the soak would end as unknown.
-    this.#mayOpen = seedCount > 2 * this.#workloadCount;
-    this.shape = assumedShape(target, input.nodes);
+    this.#roundCount = seedCount / workloadCount;
+    this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
+    this.#ledger = new Ledger(workloadCount);
+  }
+
+  /** True for a server until a seed has shown its traffic. */
+  get lacksTopology(): boolean {
+    return this.#declared !== undefined && this.#observed === undefined;
+  }
+
+  get summary(): SearchSummary {
+    const recipes = [...this.#weights().keys()].map((recipe) => this.#ledger.coverage(recipe));
+    return { recipes, ...(this.#observed && { topology: this.#observed }) };
   }
 
   /** The next seed, in the light of all that `learn` has been given. */
   next(seed: number): SeedSpec {
-    const { strategy, turn } = this.#nextTurn();
-    if (strategy === 'branch') {
+    const recipe = this.#dueRecipe();
+    const count = this.#ledger.start(recipe);
+    if (recipe === BRANCH_RECIPE) {
       const { scenario, atNs } = this.#corpus.select(new KeyedRandom(seed, 'branch').at(0))!;
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
       return branchOf(this.#input, scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
     }
-    const round = Math.floor(turn / this.#workloadCount);
-    const open = { strategy, turn: this.#firstSeed + turn, isEarly: turn < EARLY_TURNS };
-    const rareCalls = this.#rareCalls.list();
-    const learned = this.shape && { shape: this.shape, round, ...(rareCalls && { rareCalls }) };
-    return { input: this.#input, seed, open: { ...open, ...learned } };
-  }
-
-  /** The number of opening seeds of a system of services, or 0 if the user has chosen the faults. */
-  get openingSeeds(): number {
-    if (this.shape?.kind !== 'services') return 0;
-    const shares = sharesOf(this.#input, this.#target, this.shape);
-    const isOpen = OPENINGS.services.every((each) => each in shares);
-    return isOpen ? OPENINGS.services.length * this.#workloadCount : 0;
-  }
-
-  #nextTurn(): { readonly strategy: Strategy; readonly turn: number } {
-    const { branch, ...sampled } = sharesOf(this.#input, this.#target, this.shape);
-    const opening = this.#mayOpen && this.shape !== undefined ? OPENINGS[this.shape.kind] : [];
-    const open = opening.filter((each) => each in sampled);
-    const planned = open[Math.floor(this.#count++ / this.#workloadCount)];
-    // The opening bursts are not charged to their strategy, so that its light loads follow soon.
-    if (planned === 'fault-free') return { strategy: planned, turn: this.#burstCount++ };
-    const canBranch = branch !== undefined && this.#corpus.canBranch;
-    const strategy = planned ?? this.#ledger.furthestBehind(canBranch ? { ...sampled, branch } : sampled);
-    const turn = this.#ledger.start(strategy);
-    return { strategy, turn: strategy === 'fault-free' ? this.#burstCount + turn : turn };
+    const [turn, misses] = [this.#firstSeed + count, this.#ledger.misses(recipe)];
+    return {
+      input: this.#input,
+      seed,
+      open: { recipe: recipe.name, count, turn, misses, facts: this.#facts() },
+    };
   }
 
   learn(spec: SeedSpec, outcome: SeedOutcome): void {
-    if ('error' in outcome) return;
+    const name = recipeName(spec);
+    if ('error' in outcome || name === undefined) return;
     const { result, states = [] } = outcome;
-    if (result.events !== undefined) this.#ledger.add(strategyOf(spec), result.events);
-    // The branches of a failed run would mostly repeat its failure.
-    if (result.valid === true) this.#corpus.add(result.scenario, states);
+    this.#ledger.finish(recipeNamed(name), result.events ?? 0, result.valid === 'unknown');
+    // The branches of a failed run would mostly repeat its failure, and a recipe's schedule leaves no choices.
+    const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
+    if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
+    this.#servesLate ||= isVoidBurst(result);
     // The nodes of a system that has not served may not have talked yet.
-    if (this.shape === undefined || result.counts.ok === 0) return;
-    this.#rareCalls.add(result.coverage?.fileCalls ?? {}, result.counts.ok, result.durationMs);
-    const links = result.coverage?.usedLinks;
-    if (links === undefined) return;
-    // A burst may be over before the first heartbeat or gossip, so later seeds add their links.
-    for (const link of links) this.#links.set(JSON.stringify(link), link);
-    this.shape = observedShape(this.#target, [...this.#links.values()], this.#input.nodes);
+    if (this.#declared !== undefined && result.counts.ok > 0)
+      this.#observe(result, this.#declared, name === BURST_RECIPE.name);
   }
+
+  #observe({ coverage, counts, durationMs }: SeedResult, declared: DeclaredNodes, isBurst: boolean): void {
+    this.#rareCalls.add(coverage?.fileCalls ?? {}, counts.ok, durationMs);
+    if (coverage?.nodeFacts === undefined) return;
+    this.#nodeFacts = mergedFacts(this.#nodeFacts, coverage.nodeFacts);
+    const isSilent =
+      this.#nodeFacts.length > 1 && this.#nodeFacts.every(({ callees }) => callees.length === 0);
+    // A burst may be over before the first heartbeat or gossip.
+    if (!(isBurst && isSilent)) this.#observed = observedTopology(this.#nodeFacts, declared);
+  }
+
+  #facts(): SystemFacts | undefined {
+    if (this.#declared === undefined) return undefined;
+    const topology = this.#observed ?? assumedTopology(this.#declared);
+    return { ...topology, rareCalls: this.#rareCalls.list(), servesLate: this.#servesLate };
+  }
+
+  #weights(): Map<Recipe, number> {
+    const weights = applicableRecipes(this.#input, this.#target, this.#facts());
+    if (!this.#corpus.canBranch) weights.delete(BRANCH_RECIPE);
+    return weights;
+  }
+
+  #dueRecipe(): Recipe {
+    const weights = this.#weights();
+    const burstRounds = this.#servesLate ? 2 : 1;
+    // Two rounds must remain for faults, or the soak might end as unknown.
+    const hasRoom = this.#roundCount > burstRounds + 1;
+    const isBurstDue = weights.has(BURST_RECIPE) && this.#ledger.rounds(BURST_RECIPE) < burstRounds;
+    return isBurstDue && hasRoom ? BURST_RECIPE : this.#ledger.due(weights);
+  }
+}
+
+function declaredNodes(target: LoadedTarget, count: number): DeclaredNodes | undefined {
+  if (!isServer(target)) return undefined;
+  const nodes = layoutOf(target, count).map(({ id }) => id);
+  return { nodes, clientNodes: clientNodesOf(target, count), reportsLeader: target.role !== undefined };
 }
 
 export function branchOf(input: ScenarioInput, parent: Scenario, fork: Fork): SeedSpec {
@@ -121,8 +152,10 @@ export function branchOf(input: ScenarioInput, parent: Scenario, fork: Fork): Se
   return { scenario, seed: fork.seed, isRecoveryOpen: isRecoveryOpen(input) };
 }
 
-function strategyOf(spec: SeedSpec): Strategy {
-  return 'scenario' in spec ? 'branch' : typeof spec.open === 'object' ? spec.open.strategy : 'timed';
+/** The recipe of a seed that the search has chosen. */
+export function recipeName(spec: SeedSpec): string | undefined {
+  if ('scenario' in spec) return spec.scenario.forks && BRANCH_RECIPE.name;
+  return typeof spec.open === 'object' ? spec.open.recipe : undefined;
 }
 
 /**
@@ -144,10 +177,10 @@ export class OrderedSearch {
     this.#pending.push([spec, outcome]);
   }
 
-  /** Call when no more seeds will be chosen. The shape then covers all outcomes. */
-  finalShape(): Shape | undefined {
+  /** Call when no more seeds will be chosen. The summary then covers all outcomes. */
+  finalSummary(): SearchSummary {
     for (const outcome of this.#pending.splice(0)) this.#search.learn(...outcome);
-    return this.#search.shape;
+    return this.#search.summary;
   }
 
   /** The `preceding` seeds run first and are no part of the search, so `add` must not get their outcomes. */
@@ -159,8 +192,7 @@ export class OrderedSearch {
     for (const spec of preceding) yield { spec };
     for (let index = 0; index < count; index++) {
       const lag = Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
-      // All other seeds of a server wait for the first, which shows its shape.
-      const horizon = Math.max(index - lag, this.#search.shape === undefined ? 0 : Math.min(index, 1));
+      const horizon = this.#search.lacksTopology && index <= PROBES_MAX ? index : index - lag;
       while (this.#learned + this.#pending.length < horizon) yield WAIT;
       for (; this.#learned < horizon; this.#learned++) this.#search.learn(...this.#pending.shift()!);
       yield { spec: this.#search.next(firstSeed + index), coverage: true };

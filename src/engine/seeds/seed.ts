@@ -32,8 +32,8 @@ import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
 import { scheduleWarnings } from '../schedule-warnings.ts';
+import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
-import type { Choice } from '../search/strategies.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
   hasDoubtfulAnomalies,
@@ -51,7 +51,7 @@ const VERIFY_EVERY = 20;
 
 export type SeedSpec =
   /**
-   * Unspecified inputs are sampled from the seed, by a strategy of the search or as in a random soak, or
+   * Unspecified inputs are sampled from the seed, by a recipe of the search or as in a random soak, or
    * take their defaults.
    */
   | {
@@ -78,7 +78,7 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   if (open === 'default') return resolveScenario({ ...input, seed }, catalog);
   const sampled = await (open === 'sampled'
     ? swarm(input, seed, catalog)
-    : sampleScenario(input, { ...open, seed }, catalog));
+    : sampleScenario(input, open, seed, catalog));
   // A correct system may shed load in a burst.
   if (isBurst(sampled)) return sampled;
   return failingOnErrors(
@@ -165,7 +165,9 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   }
   const last = { ...request, scenario: outcome.scenario };
   if (outcome.valid !== false) {
-    const result = await checked(outcome, { ...last, signal: withinBudget });
+    const passed = await checked(outcome, { ...last, signal: withinBudget });
+    const result =
+      isSampled && spec.input.schedule === undefined ? withoutScheduleWarnings(passed, outcome) : passed;
     const slow = outcome.slowestRecovery ?? excused;
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
   }
@@ -177,6 +179,13 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   if (options.storesFailure && !isWatched) return { ...seedResultOf(failed.scenario, failed, null), seed };
   if (shorter === undefined) return { ...(await checked(outcome, last)), seed };
   return { ...(await checked(shorter, { scenario: shorter.scenario, catalog, signal })), seed };
+}
+
+/** The user can do nothing about a line of a recipe's schedule that began late or had no effect. */
+function withoutScheduleWarnings({ warnings = [], ...result }: SeedResult, outcome: RunOutcome): SeedResult {
+  const ofSchedule = scheduleWarnings(result.valid, outcome);
+  const others = warnings.filter((warning) => !ofSchedule.includes(warning));
+  return { ...result, ...(others.length > 0 && { warnings: others }) };
 }
 
 /** Gives `work` a signal that aborts at the deadline, if the deadline still applies then. */
@@ -301,7 +310,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     coverage: {
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
       checkers: results.map(({ checker }) => checker),
-      ...(outcome.usedLinks && { usedLinks: outcome.usedLinks }),
+      ...(outcome.nodeFacts && { nodeFacts: outcome.nodeFacts }),
       ...(Object.keys(fileCalls).length > 0 && { fileCalls }),
       ...(outcome.code && { code: outcome.code }),
     },

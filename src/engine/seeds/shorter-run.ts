@@ -9,7 +9,7 @@ import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, run } from '../../run.ts';
 import { anomaliesOf, type CheckerAnomaly } from '../../views/seed.ts';
-import { areOpen } from '../search/strategies.ts';
+import { areOpen } from '../search/open-options.ts';
 
 /** With a time limit of fewer nemesis intervals, the schedule moves the first faults. */
 const INTERVALS_MIN = 4;

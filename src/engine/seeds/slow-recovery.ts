@@ -17,15 +17,16 @@ import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
 import { anomaliesOf } from '../../views/seed.ts';
-import { areOpen, LONG_PACES } from '../search/strategies.ts';
+import { areOpen } from '../search/open-options.ts';
+import { LONG_LOAD, VERY_LONG_LOAD } from '../search/recipes.ts';
 
 /** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
-const SILENT: readonly Capability[] = ['net.drop', 'disk.power-failure', 'disk.crash-point'];
+const SILENT: readonly Capability[] = ['net.drop', 'net.proxy', 'disk.power-failure', 'disk.crash-point'];
 const SILENT_RECOVERY_S = 130;
 /** A fault lasts up to twice the interval, and exponential backoff can wait as long again after the heal. */
 const BACKOFF_RECOVERIES = [
-  { intervalS: LONG_PACES['very-long'].nemesisIntervalS, recoveryS: 130 },
-  { intervalS: LONG_PACES.long.nemesisIntervalS, recoveryS: 30 },
+  { intervalS: VERY_LONG_LOAD.nemesisIntervalS, recoveryS: 130 },
+  { intervalS: LONG_LOAD.nemesisIntervalS, recoveryS: 30 },
 ] as const;
 /** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
 const FIRST_STEP_S = 20;
@@ -56,7 +57,7 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   const { plugin: target } = await catalog.target(scenario.target);
   const { plugin: deployment } = await catalog.find('deployment', scenario.on);
   if (!deployment.deterministic || scenario.nemeses.length === 0) return 0;
-  // The schedule of a failover seed has outages that outlast sessions and leases.
+  // The schedule of a recipe or a failover seed has outages that outlast sessions and leases.
   if (scenario.schedule !== undefined) return SILENT_RECOVERY_S;
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
   const isSilent = nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need)));

@@ -16,7 +16,7 @@ import {
 } from '../../store/run-formats.ts';
 import type { StoredFormat } from '../../store/stored-json.ts';
 import { SUITE_VERSION, type SuiteOutcome } from '../../views/suite.ts';
-import { SAMPLED_STRATEGIES } from '../search/strategies.ts';
+import { BRANCH_RECIPE, RECIPES } from '../search/recipes.ts';
 import type { Baseline } from './baseline.ts';
 import type { FailureRecord, SuiteHead } from './suite-store.ts';
 import type { Triage } from './triage.ts';
@@ -99,17 +99,47 @@ const history = v.object({
   properties: v.array(v.object({ subject: string, kind: string, name: string, statuses })),
 });
 
-/** The strategies of version 0.2.0 that others have replaced. */
-const FORMER_STRATEGIES: Readonly<Record<string, string>> = { solo: 'brief', 'very-long': 'long' };
-const strategy = v.pipe(
-  string,
-  v.transform((name) => (Object.hasOwn(FORMER_STRATEGIES, name) ? FORMER_STRATEGIES[name] : name)),
-  v.picklist(SAMPLED_STRATEGIES, 'a strategy'),
+/** Releases up to 0.3.0 stored a strategy. `--resume` runs the recipe that has taken its place. */
+const RECIPES_BY_STRATEGY: Readonly<Record<string, string>> = {
+  'fault-free': 'light-load',
+  steps: 'racing-steps',
+  brief: 'brief-faults',
+  solo: 'brief-faults',
+  adaptive: 'leader-power',
+  timed: 'random-faults',
+  long: 'long-faults',
+  'very-long': 'long-faults',
+};
+const formerChoice = v.pipe(
+  v.object({ strategy: v.picklist(Object.keys(RECIPES_BY_STRATEGY), 'a strategy'), turn: number }),
+  v.transform(({ strategy, turn }) => ({
+    recipe: RECIPES_BY_STRATEGY[strategy]!,
+    count: turn,
+    turn,
+    misses: 0,
+  })),
 );
-const shape = v.object({
-  kind: v.picklist(['replicated', 'services', 'single'], 'a shape'),
-  links: v.array(v.tuple([string, string])),
-  neededNodes: strings,
+const choice = v.object({
+  recipe: v.picklist(
+    RECIPES.filter((each) => each !== BRANCH_RECIPE).map(({ name }) => name),
+    'a recipe',
+  ),
+  count,
+  turn: count,
+  misses: count,
+  facts: v.optional(
+    v.object({
+      calls: v.array(v.tuple([string, string])),
+      replicas: strings,
+      dependencies: strings,
+      stores: strings,
+      workers: strings,
+      rareCalls: v.array(
+        v.object({ step: v.picklist(REWRITE_STEPS, 'a file call'), everyS: number, everyOps: number }),
+      ),
+      servesLate: v.boolean(),
+    }),
+  ),
 });
 
 const errorLine = v.object({
@@ -117,20 +147,7 @@ const errorLine = v.object({
   place: count,
   trouble: string,
   reproduce: v.nullable(string),
-  choice: v.optional(
-    v.object({
-      strategy,
-      turn: number,
-      isEarly: v.boolean(),
-      round: v.optional(number),
-      shape: v.optional(shape),
-      rareCalls: v.optional(
-        v.array(
-          v.object({ step: v.picklist(REWRITE_STEPS, 'a file call'), everyS: number, everyOps: number }),
-        ),
-      ),
-    }),
-  ),
+  choice: v.optional(v.lazy((stored) => ('strategy' in Object(stored) ? formerChoice : choice))),
   branch: v.optional(v.object({ seed: number, atNs: number })),
 });
 

@@ -11,8 +11,8 @@ import type { ScenarioInput } from '../../run/resolve.ts';
 import type { FaultCoverage, SeedCoverage } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import type { SuiteCell } from '../../views/suite.ts';
+import type { Choice } from '../search/recipe.ts';
 import { branchOf } from '../search/search.ts';
-import type { Choice } from '../search/strategies.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedOutcome } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
@@ -118,7 +118,7 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
   };
 }
 
-function storedCoverage({ code: _, checkers = [], ...faultCoverage }: SeedCoverage) {
+function storedCoverage({ code: _code, nodeFacts: _facts, checkers = [], ...faultCoverage }: SeedCoverage) {
   return { checkers, ...(faultCoverage.nemeses.length > 0 && { faultCoverage }) };
 }
 

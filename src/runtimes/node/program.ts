@@ -308,6 +308,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   }
 
   onListen(): void {
+    this.process.machine.programs.add(this.spec.command.script);
     if (this.spec.lineage !== undefined) this.spec.lineage.serverPid = this.pid;
   }
 

@@ -7,8 +7,12 @@ import { type CountedStep, type FileCallCounts, isCounted } from '../../../core/
 import type { NodeId } from '../../../core/node.ts';
 import type { SimWorld } from '../../../sim/world.ts';
 
-/** Returns counts that grow while the world runs. */
-export function countFileCalls(world: SimWorld, isServing: (node: NodeId) => boolean): FileCallCounts {
+/** Returns the counts, and the nodes that have made such calls. Both grow while the world runs. */
+export function countFileCalls(
+  world: SimWorld,
+  isServing: (node: NodeId) => boolean,
+): { readonly counts: FileCallCounts; readonly writers: ReadonlySet<NodeId> } {
+  const writers = new Set<NodeId>();
   const counts: Partial<Record<CountedStep, number>> = {};
   for (const node of world.nodes) {
     const storage = world.machine(node).storage!;
@@ -16,7 +20,8 @@ export function countFileCalls(world: SimWorld, isServing: (node: NodeId) => boo
       // A start, or the rollback of a failed write, says nothing about what the load makes a server do.
       if (!isCounted(step) || storage.isFull || storage.errors !== null || !isServing(node)) return;
       counts[step] = (counts[step] ?? 0) + 1;
+      writers.add(node);
     };
   }
-  return counts;
+  return { counts, writers };
 }

@@ -272,6 +272,8 @@ export const SOCKET_CALLS: Handlers = {
   bind(thread, fd, at, length) {
     const socket = socketOf(thread, fd);
     const local = addressAt(thread, socket, at, length);
+    const { machine, image } = thread.process;
+    if (local.port > 0) machine.incarnation.machine.programs.add(image.file);
     if (socket instanceof TcpSocket) return socket.bind(local);
     if (!isNamedByFile(local)) return unlessSharing(socket, socket.bind(local));
     const name = givenAddress(thread, socket, at, length);

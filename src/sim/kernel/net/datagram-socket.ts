@@ -122,6 +122,7 @@ export class DatagramSocket extends Channel {
         stack.nameServer.onDatagram(data, (response) => this.#enqueue(response, to, true));
         return;
       }
+      stack.machine.callees.add(peer.machine.id);
       const arrivalNs = stack.transmit(peer, {
         digest: hashBytes(data, 0, data.length),
         bytes: HEADER_BYTES + data.length,

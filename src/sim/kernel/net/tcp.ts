@@ -198,6 +198,7 @@ export class Endpoint {
         : { address: stack.sourceFor(remote.address), port: localPort || stack.listeners.ephemeralPort() };
     const endpoint = new Endpoint(stack, peerStack, local, remote);
     endpoint.isActiveOpen = true;
+    stack.machine.callees.add(peerStack.machine.id);
     endpoint.#actions?.add(stack.machine.id, {
       kind: 'connect',
       ...endpoint.#flow,

@@ -1,0 +1,14 @@
+/** What a run has seen one server do. A search chooses its recipes from these facts, and not from names. */
+import type { NodeId } from './node.ts';
+
+export interface NodeFacts {
+  readonly id: NodeId;
+  /** The executables and Node scripts that have opened a port on the node. */
+  readonly programs: readonly string[];
+  /** The nodes to which it has opened a connection or sent a datagram. */
+  readonly callees: readonly NodeId[];
+  /** The node has written a file while it was serving. */
+  readonly writesFiles: boolean;
+  /** No fault may hit the node, as with a job that has finished. */
+  readonly isSpared: boolean;
+}

@@ -1,0 +1,81 @@
+/** What a recipe is. `recipes.ts` has the table. */
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { Random } from '../../core/random.ts';
+import type { ScenarioInput } from '../../run/resolve.ts';
+import type { Topology } from '../../views/search.ts';
+import type { NemesisChoice } from '../seeds/swarm.ts';
+import type { OpenOptions } from './open-options.ts';
+import type { RareCall } from './rare-calls.ts';
+
+/** What earlier seeds have shown about a server target. */
+export interface SystemFacts extends Topology {
+  /** The file calls that those seeds have reached only now and then. */
+  readonly rareCalls: readonly RareCall[];
+  /** The system did not serve a burst right after its start, so it may have to elect a leader first. */
+  readonly servesLate: boolean;
+}
+
+export type Load = Required<Pick<ScenarioInput, 'rate' | 'timeLimitS'>> &
+  Pick<ScenarioInput, 'nemesisIntervalS' | 'opTimeoutS'>;
+
+/** All that the search decides about a seed. A worker process turns it into a scenario. */
+export interface Choice {
+  readonly recipe: string;
+  /** The number of earlier seeds of the recipe in this search. */
+  readonly count: number;
+  /** As `count`, but offset by the first seed, so that soaks of different seeds try different variants. */
+  readonly turn: number;
+  /** The number of earlier seeds of the recipe that tested nothing, less those that tested something. */
+  readonly misses: number;
+  /** Set for a server target. */
+  readonly facts?: SystemFacts | undefined;
+}
+
+/** What a recipe draws one seed from. */
+export interface Draw extends Omit<Choice, 'recipe' | 'count' | 'facts'> {
+  /** How often the recipe has run before. One run of a recipe for each workload counts once. */
+  readonly round: number;
+  /** The groups of nodes are empty unless the target is a server. */
+  readonly facts: SystemFacts;
+  readonly load: Load;
+  readonly open: OpenOptions;
+  /** The nemeses that the user has named, or else those that a soak may sample. */
+  readonly possible: readonly Nemesis[];
+  readonly areNemesesGiven: boolean;
+  readonly random: Random;
+}
+
+/** The options of one seed. The user's options override them, and the swarm samples the rest. */
+export interface SeedOptions extends Partial<ScenarioInput> {
+  /** Chooses the nemeses, unless these options or the user name them. */
+  readonly choose?: NemesisChoice;
+  /** Triggers aim further faults, if the nemeses and the user's options allow that. */
+  readonly isTriggered?: boolean;
+  /** The seed has no faults, and checks that the system answers its requests. */
+  readonly checksAnswers?: boolean;
+}
+
+export interface Recipe {
+  readonly name: string;
+  /** The faults and their victims, for the manual. */
+  readonly summary: string;
+  /** The bugs that the recipe is meant for, for the manual. */
+  readonly finds: string;
+  /** The precondition: a server target must have some of these. */
+  readonly requires?: 'replicas' | 'dependencies' | 'stores' | 'workers' | 'rareCalls';
+  /** The recipe runs only if the user has left these decisions open. */
+  readonly decides: readonly (keyof OpenOptions)[];
+  /** The recipe also runs if the user has fixed the timing: with this pace, or with none if it is `random`. */
+  readonly servesPace?: 'brief' | 'adaptive' | 'random';
+  /** The recipe begins with the first load, and then takes them all in turn. */
+  readonly loads: readonly Load[];
+  /** The recipe's share of a long soak of a server, relative to the other recipes that apply. */
+  readonly weight: number;
+  /** The same for a program on `Env` or a Maelstrom node. Without it, the recipe is only for servers. */
+  readonly envWeight?: number;
+  /** The expected cost of a seed relative to the other recipes, until the search has measured it. */
+  readonly cost: number;
+  /** What the recipe finds depends on the requests, so it runs for each workload before the next recipe. */
+  readonly isPerWorkload?: true;
+  options(draw: Draw): SeedOptions;
+}

@@ -1,0 +1,43 @@
+/** The lines of a soak's summary about its recipes, and about the facts from which it chose them. */
+import { type Topology, untriedRecipes } from '../views/search.ts';
+import type { SoakResult } from '../views/seed.ts';
+import { grouped, labelled } from './format.ts';
+
+/** The end of the headline. A soak that has found a failure had no reason to try more. */
+export function untriedText({ valid, search }: SoakResult): string {
+  const { length } = untriedRecipes(search);
+  return valid === false || length === 0 ? '' : `; ${length} of ${search!.recipes.length} recipes not tried`;
+}
+
+export function searchLines({ valid, results, search }: SoakResult): string[] {
+  if (search === undefined) return [];
+  const run = search.recipes.filter(({ seeds }) => seeds > 0);
+  const untried = valid === false ? [] : untriedRecipes(search);
+  const untriedNames = untried.map(({ name, seeds }) => (seeds > 0 ? `${name} (on some workloads)` : name));
+  const seedsMin = untried.reduce((sum, { missingSeeds }) => sum + missingSeeds, results.length);
+  const failing = results.flatMap((seed) => (seed.valid === false && seed.recipe) || []);
+  const inconclusive = run.filter(({ seeds, unknownSeeds }) => unknownSeeds === seeds);
+  const line = (title: string, items: readonly string[]): string[] =>
+    items.length === 0 ? [] : [labelled('', `${title}: ${items.join(', ')}`)];
+  return [
+    ...(search.topology === undefined ? [] : topologyLines(search.topology)),
+    labelled('recipes', 'each seed follows a recipe of faults and load; docs/reference/search.md lists them'),
+    ...line('found a failure', [...new Set(failing)]),
+    ...line(
+      'ran',
+      run.map(({ name, seeds }) => (seeds > 1 ? `${name} ×${grouped(seeds)}` : name)),
+    ),
+    ...line(
+      'ran, but gave no verdict',
+      inconclusive.map(({ name }) => name),
+    ),
+    ...line(`not tried (all recipes need at least ${grouped(seedsMin)} seeds)`, untriedNames),
+  ];
+}
+
+function topologyLines({ calls, replicas, stores, workers }: Topology): string[] {
+  if (calls.length + replicas.length === 0) return [];
+  const groups = { calls: calls.map((call) => call.join(' → ')), replicas, stores, workers };
+  const parts = Object.entries(groups).filter(([, items]) => items.length > 0);
+  return [labelled('observed', parts.map(([title, items]) => `${title}: ${items.join(', ')}`).join('; '))];
+}

@@ -1,0 +1,38 @@
+/** What a guided soak has learned about a system, and which recipes it has tried. */
+import type { NodeId } from '../core/node.ts';
+
+export type Call = readonly [caller: NodeId, callee: NodeId];
+
+export interface Topology {
+  /** The calls to dependencies. */
+  readonly calls: readonly Call[];
+  /** Nodes that run the same program, and talk to each other as peers. */
+  readonly replicas: readonly NodeId[];
+  /** Nodes that are called by a node other than their peers. */
+  readonly dependencies: readonly NodeId[];
+  /** Nodes that write files, or at which the calls for a client's request end. */
+  readonly stores: readonly NodeId[];
+  /** Nodes that call a dependency, but that no chain of calls from a client reaches. */
+  readonly workers: readonly NodeId[];
+}
+
+export interface RecipeCoverage {
+  readonly name: string;
+  /** The finished seeds of the recipe. */
+  readonly seeds: number;
+  /** Those of them whose verdict is unknown, as when no fault took effect. */
+  readonly unknownSeeds: number;
+  /** The further seeds that it takes to try the recipe once. Some recipes run for each workload. */
+  readonly missingSeeds: number;
+}
+
+export interface SearchSummary {
+  /** Set if the target is a server, and a seed has shown its traffic. */
+  readonly topology?: Topology;
+  /** The recipes that apply to the system and to the user's options. */
+  readonly recipes: readonly RecipeCoverage[];
+}
+
+export function untriedRecipes(search: SearchSummary | undefined): readonly RecipeCoverage[] {
+  return search?.recipes.filter(({ missingSeeds }) => missingSeeds > 0) ?? [];
+}
