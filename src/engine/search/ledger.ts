@@ -36,7 +36,7 @@ export class Ledger {
     const recipes = [...weights.keys()];
     const unfinished = recipes.find((recipe) => !Number.isInteger(this.rounds(recipe)));
     if (unfinished !== undefined) return unfinished;
-    const hasUntried = recipes.some((recipe) => this.rounds(recipe) === 0);
+    const untried = recipes.filter((recipe) => this.rounds(recipe) === 0);
     const eventsPerUnit = this.#eventsPerUnit();
     const lead = (recipe: Recipe): number => {
       const { finished, events } = this.#account(recipe);
@@ -45,9 +45,11 @@ export class Ledger {
       const weight = weights.get(recipe)! / Math.max(1, this.misses(recipe)) ** 2;
       return ((this.rounds(recipe) + LOOK_AHEAD) * cost) / weight;
     };
-    return recipes
-      .filter((recipe) => !hasUntried || this.rounds(recipe) < EARLY_ROUNDS_MAX)
-      .reduce((best, each) => (lead(each) < lead(best) ? each : best));
+    const furthestBehind = (among: readonly Recipe[]): Recipe =>
+      among.reduce((best, each) => (lead(each) < lead(best) ? each : best));
+    // A recipe at its limit waits for the untried ones, so no other recipe repeats meanwhile.
+    const first = furthestBehind(recipes);
+    return untried.length === 0 || this.rounds(first) < EARLY_ROUNDS_MAX ? first : furthestBehind(untried);
   }
 
   /** Counts a seed of the recipe, and returns the number of its seeds before this one. */

@@ -232,5 +232,7 @@ export function longFaults(draw: Draw): SeedOptions {
 
 /** Triggers stall a node in the middle of a procedure. Step faults already pause services in that way. */
 export function longStalls(draw: Draw): SeedOptions {
-  return { ...longFaults(draw), choose: needsPace(draw) ? cutNemeses : stallNemeses, isTriggered: true };
+  if (!needsPace(draw)) return { choose: stallNemeses, isTriggered: true };
+  // Each partition waits until the services work again, so shorter ones give a seed more attempts.
+  return { choose: cutNemeses, isTriggered: true, pace: 'brief', nemesisIntervalS: 6 };
 }

@@ -27,7 +27,7 @@ import {
 
 /** The interval is about the time in which systems fail over. The pace adapts if they need less. */
 const FAILOVER_LOADS: readonly Load[] = [
-  { rate: 30, timeLimitS: 15, nemesisIntervalS: 1 },
+  { rate: 30, timeLimitS: 25, nemesisIntervalS: 1 },
   { rate: 20, timeLimitS: 40, nemesisIntervalS: 1 },
   { rate: 30, timeLimitS: 30, nemesisIntervalS: 1 },
   { rate: 80, timeLimitS: 15, nemesisIntervalS: 1 },
@@ -41,7 +41,7 @@ const FAILOVER = {
   decides: ['timing'],
   servesPace: 'adaptive',
   loads: FAILOVER_LOADS,
-  weight: 60,
+  weight: 55,
   envWeight: 8,
   cost: 1,
 } as const;
@@ -130,8 +130,8 @@ export const RECIPES: readonly Recipe[] = [
     requires: 'stores',
     decides: ['faults', 'timing'],
     loads: [{ rate: 50, timeLimitS: 1.5, nemesisIntervalS: 0.25 }],
-    weight: 5,
-    cost: 0.2,
+    weight: 4,
+    cost: 0.16,
     isPerWorkload: true,
     options: briefFaultOn('stores', 'power'),
   },
@@ -264,7 +264,7 @@ export const RECIPES: readonly Recipe[] = [
     name: 'leader-power',
     summary: 'Partitions and power failures, at an adaptive pace',
     finds: 'Votes and log entries that are not durable',
-    weight: 100,
+    weight: 75,
     envWeight: 12,
     options: adaptiveFaults('partition', 'power'),
   },
@@ -310,8 +310,8 @@ export const RECIPES: readonly Recipe[] = [
     decides: ['faults', 'timing'],
     servesPace: 'brief',
     loads: BRIEF_LOADS,
-    weight: 7,
-    cost: 0.6,
+    weight: 9,
+    cost: 0.8,
     options: briefCrash,
   },
   {
@@ -321,8 +321,8 @@ export const RECIPES: readonly Recipe[] = [
     decides: ['faults', 'timing'],
     servesPace: 'brief',
     loads: BRIEF_LOADS,
-    weight: 6,
-    cost: 0.6,
+    weight: 10,
+    cost: 0.9,
     options: crashAfterDamage,
   },
   {
@@ -369,13 +369,13 @@ export const RECIPES: readonly Recipe[] = [
   },
   {
     name: 'long-stalls',
-    summary: 'Pauses or partitions of 8 to 16 s that begin at a trigger',
+    summary: 'Pauses or partitions of 6 to 16 s that begin at a trigger',
     finds: 'Nodes that act on an expired lease',
     decides: ['timing', 'load', 'recovery'],
     loads: [{ ...LONG_LOAD, timeLimitS: 60 }],
-    weight: 7,
+    weight: 10,
     envWeight: 3.5,
-    cost: 0.8,
+    cost: 1,
     options: longStalls,
   },
   {
