@@ -85,7 +85,12 @@ function caseCommands(bug: Case, { root, isBaseline }: Build): Commands {
   }
   return {
     test: (version, args) => output(version, ['test', ...args, '--no-report']),
-    soakAffected: (firstSeed, budgetS) => output('affected', soakArguments(firstSeed, SEEDS_MAX), budgetS),
+    soakAffected: (firstSeed, budgetS, keepsGoing) =>
+      output(
+        'affected',
+        [...soakArguments(firstSeed, SEEDS_MAX), ...(keepsGoing ? ['--keep-going'] : [])],
+        budgetS,
+      ),
     soakFixed,
   };
 }

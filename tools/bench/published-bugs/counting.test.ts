@@ -17,8 +17,8 @@ async function scriptedSearch(soaks: SoakOutput[], { rerun = PASS, fixedSeed = P
       calls.push([version, ...args]);
       return rerun;
     },
-    async soakAffected(firstSeed, budgetS) {
-      calls.push(['affected', { firstSeed, budgetS }]);
+    async soakAffected(firstSeed, budgetS, keepsGoing) {
+      calls.push(['affected', { firstSeed, budgetS, keepsGoing }]);
       return soaks.shift() ?? { seeds: [PASS], cpuS: budgetS + 1 };
     },
     async soakFixed(count) {
@@ -38,8 +38,8 @@ describe('the search for a published bug', () => {
     ]);
     expect(result).toEqual({ reproduce, cpuS: 50, seeds: 3, otherFailures: [reproduce] });
     expect(calls).toEqual([
-      ['affected', { firstSeed: 10, budgetS: 90 }],
-      ['affected', { firstSeed: 12, budgetS: 60 }],
+      ['affected', { firstSeed: 10, budgetS: 90, keepsGoing: false }],
+      ['affected', { firstSeed: 12, budgetS: 60, keepsGoing: true }],
       ['fixed', './target.yaml', '--nemesis-option', 'step=GET /a', '--seed', '1'],
       ['fixed', { count: 3 }],
     ]);

@@ -18,8 +18,8 @@ export interface SoakOutput {
 /** Runs the commands of one build of faultline on one case. */
 export interface Commands {
   test(version: Version, args: readonly string[]): Promise<RunOutput>;
-  /** Stops at the first failure, or at the end of the budget. */
-  soakAffected(firstSeed: number, budgetS: number): Promise<SoakOutput>;
+  /** Stops at the end of the budget, or at the first failure unless `keepsGoing` is set. */
+  soakAffected(firstSeed: number, budgetS: number, keepsGoing: boolean): Promise<SoakOutput>;
   /** Runs the benchmark's first `count` seeds, and continues after failures. */
   soakFixed(count: number): Promise<SoakOutput>;
 }
@@ -60,8 +60,8 @@ async function failsWhenFixed(
 }
 
 /**
- * Soaks the affected version until a failure counts. After any other failure, a new soak continues with the
- * next seed and the rest of the budget. The runs of the fixed version are not charged.
+ * Soaks the affected version until its first failure. If that is another bug, every new soak would stop at it
+ * too, so a soak with `--keep-going` gets the rest of the budget. The fixed version's runs are not charged.
  */
 export async function searchResult(
   commands: Commands,
@@ -71,16 +71,20 @@ export async function searchResult(
   const otherFailures: string[] = [];
   let cpuS = 0;
   let seeds = 0;
-  while (cpuS < budgetS) {
-    const soak = await commands.soakAffected(firstSeed + seeds, budgetS - cpuS);
+  for (const keepsGoing of [false, true]) {
+    const soak = await commands.soakAffected(firstSeed + seeds, budgetS - cpuS, keepsGoing);
     cpuS += soak.cpuS;
     seeds += soak.seeds.length;
-    const failure = soak.seeds.find(({ valid }) => valid === false);
-    if (failure === undefined || cpuS > budgetS) break;
-    const isTheBug =
-      hasSignature(failure, signature) && !(await failsWhenFixed(commands, signature, failure, seeds));
-    if (isTheBug) return { reproduce: failure.reproduce, cpuS, seeds, otherFailures };
-    otherFailures.push(failure.reproduce);
+    // The second soak always ends at the budget, and lists the failures that it has confirmed by then.
+    if (!keepsGoing && cpuS > budgetS) break;
+    const failures = soak.seeds.filter(({ valid }) => valid === false);
+    const suspect = failures.find((failure) => hasSignature(failure, signature));
+    const isTheBug = suspect !== undefined && !(await failsWhenFixed(commands, signature, suspect, seeds));
+    const others = isTheBug ? failures.slice(0, failures.indexOf(suspect)) : failures;
+    otherFailures.push(...others.map(({ reproduce }) => reproduce));
+    if (isTheBug) return { reproduce: suspect.reproduce, cpuS, seeds, otherFailures };
+    // No failure can count once the fixed version has shown the signature.
+    if (suspect !== undefined) break;
   }
   return { cpuS, seeds, otherFailures };
 }
