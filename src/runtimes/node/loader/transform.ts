@@ -38,28 +38,52 @@ const STATIC_IMPORT =
 
 /** Throws a `SyntaxError` that gives the position. */
 export function transform(source: string, file: string, tsconfig?: string): Transformed {
-  try {
-    return convert(source, { file, tsconfig }, false);
-  } catch (error) {
-    const { errors = [] } = error as Partial<BuildFailure>;
-    const awaits = errors.filter(({ text }) => text.startsWith('Top-level await'));
-    if (awaits.length === 0 || awaits.length < errors.length) throw syntaxError(error, file);
-    return convert(withoutAwaits(source, awaits), { file, tsconfig }, true);
-  }
+  const loader = (/\.[cm]?(tsx?|jsx)$/.exec(file)?.[1] ?? 'js') as Loader;
+  return transformed(source, { file, tsconfig, loader }, source.includes('??'));
 }
 
 interface Input {
   readonly file: string;
   readonly tsconfig: string | undefined;
+  readonly loader: Loader;
 }
 
-function runEsbuild(contents: string, { file, tsconfig }: Input): { code: string; map: string } {
-  const loader = (/\.[cm]?(tsx?|jsx)$/.exec(file)?.[1] ?? 'js') as Loader;
+function transformed(source: string, input: Input, mayCoalesce: boolean): Transformed {
+  const { file } = input;
+  try {
+    return convert(source, input, false);
+  } catch (error) {
+    const { errors = [] } = error as Partial<BuildFailure>;
+    const awaits = errors.filter(({ text }) => text.startsWith('Top-level await'));
+    if (awaits.length === 0 || awaits.length < errors.length) throw syntaxError(error, file);
+    if (!mayCoalesce) return convert(withoutAwaits(source, awaits), input, true);
+    return transformed(withoutCoalescing(source, input), { file, tsconfig: undefined, loader: 'js' }, false);
+  }
+}
+
+/**
+ * The stand-in for `await` yields a number, so esbuild would drop the right side of `await x ?? y`. That is
+ * its only conclusion from the type of an operand. An earlier pass therefore rewrites `??` as a comparison.
+ */
+function withoutCoalescing(source: string, input: Input): string {
+  const { code, map } = runEsbuild(source, input, { supported: { 'nullish-coalescing': false } });
+  return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+}
+
+const TO_COMMON_JS = {
+  format: 'cjs',
+  supported: { 'dynamic-import': false },
+  define: { require: GENERATED.require, 'import.meta': GENERATED.meta },
+} as const;
+
+function runEsbuild(
+  contents: string,
+  { file, tsconfig, loader }: Input,
+  conversion: Pick<TransformOptions, 'format' | 'supported' | 'define'>,
+): { code: string; map: string } {
   const options = {
-    format: 'cjs',
+    ...conversion,
     target: `node${process.versions.node}`,
-    supported: { 'dynamic-import': false },
-    define: { require: GENERATED.require, 'import.meta': GENERATED.meta },
     sourcemap: 'external',
     sourcesContent: false,
     logLevel: 'silent',
@@ -74,7 +98,7 @@ function runEsbuild(contents: string, { file, tsconfig }: Input): { code: string
 }
 
 function convert(source: string, input: Input, hasTopLevelAwait: boolean): Transformed {
-  const { code, map } = runEsbuild(source, input);
+  const { code, map } = runEsbuild(source, input, TO_COMMON_JS);
   // Padded, so that the source map stays correct.
   const dynamic = code.replace(DYNAMIC_IMPORT, (call) => `((${GENERATED.import}(`.padStart(call.length));
   return {
