@@ -17,7 +17,7 @@ export function operationAdvice(lab: Lab, operation: OptionalOperation): string 
   ];
   const yaml = `resources: { ${flowYaml(lab.name)}: { ${fields.join(', ')} } }`;
   const body = operation === 'update' ? ' (with {changes}, or {record} only if it needs all fields)' : '';
-  return `add your server's request to the target${body}, as in: ${yaml}`;
+  return `add your server's request to what the resource already has${body}, as in: ${yaml}`;
 }
 
 function sampleStep(lab: Lab, operation: OptionalOperation): unknown {
