@@ -25,7 +25,7 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
     ...line('found a failure', [...new Set(failing)]),
     ...line(
       'ran',
-      run.map(({ name, seeds }) => (seeds > 1 ? `${name} ×${grouped(seeds)}` : name)),
+      run.map(({ name, seeds }) => (seeds > 1 ? `${name}×${grouped(seeds)}` : name)),
     ),
     ...line(
       'ran, but gave no verdict',
@@ -35,9 +35,9 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
   ];
 }
 
-function topologyLines({ calls, replicas, stores, workers }: Topology): string[] {
+function topologyLines({ calls, replicas, dependencies, stores, workers }: Topology): string[] {
   if (calls.length + replicas.length === 0) return [];
-  const groups = { calls: calls.map((call) => call.join(' → ')), replicas, stores, workers };
+  const groups = { calls: calls.map((call) => call.join(' → ')), replicas, dependencies, stores, workers };
   const parts = Object.entries(groups).filter(([, items]) => items.length > 0);
   return [labelled('observed', parts.map(([title, items]) => `${title}: ${items.join(', ')}`).join('; '))];
 }

@@ -61,7 +61,8 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const notes = mergedRecoveryNotes(results);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
-    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${untriedText(soak)}`,
+    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}` +
+      untriedText(soak),
     ...warningLines(recoveryWarnings(notes), paint),
     ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),
     ...seedLines(listed, false),

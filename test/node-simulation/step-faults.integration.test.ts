@@ -191,7 +191,9 @@ nightly(() => {
       `soak ${SERVICE} --on sim --set retries=true --jobs 1 --no-report`,
     );
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/\nobserved +calls: front-1 → store-1, front-2 → store-1; stores: store-1\n/);
+    expect(stdout).toMatch(
+      /\nobserved +calls: front-1 → store-1, front-2 → store-1; dependencies: store-1; stores: store-1\n/,
+    );
     expect(stdout).toMatch(/\nreproduce .* --nemesis step /);
   });
 });

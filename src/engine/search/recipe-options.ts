@@ -168,7 +168,7 @@ const ASSUMED_CALLS: readonly RareCall[] = [
   { step: 'rename', everyS: 6, everyOps: 2400 },
   { step: 'rename', everyS: 60, everyOps: 60 },
 ];
-/** The first seed for each known call kills the node right after the call, when the procedure is half done. */
+/** The first seed for a known call kills the node right after the call, when the procedure is half done. */
 const RIGHT_AFTER = { callsLater: 1, crash: 'kill' } as const;
 
 export function crashAtRareCall({ facts, round }: Draw): SeedOptions {

@@ -65,7 +65,7 @@ export interface Recipe {
   readonly requires?: 'replicas' | 'dependencies' | 'stores' | 'workers' | 'rareCalls';
   /** The recipe runs only if the user has left these decisions open. */
   readonly decides: readonly (keyof OpenOptions)[];
-  /** The recipe also runs if the user has fixed the timing: with this pace, or with none if it is `random`. */
+  /** The recipe also runs if the user has given this pace. `random` stands for any other given timing. */
   readonly servesPace?: 'brief' | 'adaptive' | 'random';
   /** The recipe begins with the first load, and then takes them all in turn. */
   readonly loads: readonly Load[];

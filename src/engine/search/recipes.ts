@@ -96,7 +96,7 @@ export const RECIPES: readonly Recipe[] = [
     ],
     weight: 2,
     envWeight: 3,
-    cost: 0.25,
+    cost: 0.14,
     options: () => ({ checksAnswers: true }),
   },
   {

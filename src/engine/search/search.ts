@@ -74,7 +74,10 @@ export class Search {
   }
 
   get summary(): SearchSummary {
-    const recipes = [...this.#weights().keys()].map((recipe) => this.#ledger.coverage(recipe));
+    // A branch adds no kind of fault, so a soak without one has no gap to report.
+    const recipes = [...this.#weights().keys()]
+      .map((recipe) => this.#ledger.coverage(recipe))
+      .filter(({ name, seeds }) => seeds > 0 || name !== BRANCH_RECIPE.name);
     return { recipes, ...(this.#observed && { topology: this.#observed }) };
   }
 
@@ -100,7 +103,7 @@ export class Search {
     if ('error' in outcome || name === undefined) return;
     const { result, states = [] } = outcome;
     this.#ledger.finish(recipeNamed(name), result.events ?? 0, result.valid === 'unknown');
-    // The branches of a failed run would mostly repeat its failure, and a recipe's schedule leaves no choices.
+    // The branches of a failed run would mostly repeat its failure, and a schedule leaves few choices.
     const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
     if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
     this.#servesLate ||= isVoidBurst(result);
