@@ -41,3 +41,12 @@ it('keeps the imports and the positions of a module that needs both passes', () 
   const entry = new SourceMap(JSON.parse(sourceMap)).findEntry(code.split('\n').indexOf('fail();'), 0);
   expect([imports, entry.originalLine, entry.originalColumn]).toEqual([['f'], 6, 2]);
 });
+
+it.each([
+  'outer: for await (const x of promises) { seen.push(x); for (;;) continue outer; }',
+  'switch (1) { case 1: for await (const x of promises) seen.push(x); }',
+])('runs %s', async (source) => {
+  const seen = [];
+  await new AsyncFunction('seen', 'promises', transform(source, 'a.mjs').code)(seen, [Promise.resolve(1), 2]);
+  expect(seen).toEqual([1, 2]);
+});

@@ -31,6 +31,7 @@ export const GENERATED = { require: '__sim_require', import: '__sim_import', met
  */
 const AWAIT = '~+~+~';
 const FOR_AWAIT = '$fa$:';
+const LOOP = /(?<![\w$])(([\w$]+)\s*:\s*)?(for\s+)~\+~\+~/g;
 
 const DYNAMIC_IMPORT = /Promise\.resolve\(\)\.then\(\(\) => __toESM\d*\(require\(/g;
 const STATIC_IMPORT =
@@ -116,11 +117,17 @@ function withoutAwaits(source: string, awaits: readonly Message[]): string {
     bytes.write(AWAIT, location!.column);
     lines[location!.line - 1] = bytes.toString();
   }
-  return lines.join('\n').replace(/\bfor(\s+)~\+~\+~/g, (_, space: string) => `${FOR_AWAIT}for${space}`);
+  const continued = new Set([...source.matchAll(/\bcontinue +([\w$]+)/g)].map(([, label]) => label));
+  // A label to which the body continues must stay right in front of its loop.
+  return lines
+    .join('\n')
+    .replace(LOOP, (_, prefix: string = '', label: string, loop: string) =>
+      continued.has(label) ? FOR_AWAIT + prefix + loop : prefix + FOR_AWAIT + loop,
+    );
 }
 
 function withAwaits(code: string): string {
-  return code.replaceAll(AWAIT, 'await ').replace(/\$fa\$:(\s*)for/g, '$1for await');
+  return code.replaceAll(AWAIT, 'await ').replace(/\$fa\$:(\s*(?:[\w$]+:\s*)?)for\b/g, '$1for await');
 }
 
 function syntaxError(error: unknown, file: string): unknown {
