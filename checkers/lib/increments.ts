@@ -23,7 +23,7 @@ export function startsAboveZero(history: History): boolean {
 }
 
 /**
- * Whether the counter model can check the history without being told the initial value. The totals 1, 2, 3
+ * Whether the counter model can check the history without a given initial value. The totals 1, 2, 3
  * show that the counter started at 0. Totals that repeat (5, 5) or leave a gap (5, 7) are wrong whatever the
  * initial value was. Totals such as 5, 6, 7 decide nothing, because they are right only if it was 4.
  */

@@ -113,7 +113,7 @@ export function seedEgressWarnings(seeds: readonly Pick<SeedResult, 'seed' | 'eg
   return seedWarnings(seeds.map(({ seed, egress }) => ({ seed, warnings: egressWarnings(egress) })));
 }
 
-/** A short soak of services may end before its first power failure. The console has this in its headline. */
+/** A short soak of services may end before its first power failure. The headline counts these recipes. */
 function untriedWarnings({ valid, search }: SoakResult): string[] {
   const names = untriedRecipes(search).map(({ name }) => name);
   if (valid !== true || names.length === 0 || !search?.topology?.dependencies.length) return [];

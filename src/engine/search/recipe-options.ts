@@ -39,12 +39,12 @@ export function stepFaults(
 const WARM_UP_S = 5;
 
 /**
- * A recipe first hits all dependencies that call no other, so that one seed tests all of their drivers. After
+ * A recipe first hits all dependencies that are stores, so that one seed tests all of their drivers. After
  * that it hits each dependency in turn, while the rest of the system keeps working.
  */
 function dependenciesToHit({ facts: { dependencies, stores }, round, turn }: Draw): readonly NodeId[] {
-  const last = dependencies.filter((node) => stores.includes(node));
-  return round === 0 && last.length > 0 ? last : [inTurn(dependencies, turn, 'dependency')];
+  const calledStores = dependencies.filter((node) => stores.includes(node));
+  return round === 0 && calledStores.length > 0 ? calledStores : [inTurn(dependencies, turn, 'dependency')];
 }
 
 export function dependencyFault(nemesis: string): Recipe['options'] {

@@ -63,8 +63,8 @@ function transformed(source: string, input: Input, mayCoalesce: boolean): Transf
 }
 
 /**
- * The stand-in for `await` yields a number, so esbuild would drop the right side of `await x ?? y`. That is
- * its only conclusion from the type of an operand. An earlier pass therefore rewrites `??` as a comparison.
+ * The stand-in for `await` yields a number, so esbuild would drop the right side of `await x ?? y`.
+ * An earlier pass therefore rewrites `??` as a comparison.
  */
 function withoutCoalescing(source: string, input: Input): string {
   const { code, map } = runEsbuild(source, input, { supported: { 'nullish-coalescing': false } });
