@@ -39,7 +39,7 @@ it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
   const text = runStepLines(run).join('\n');
   expect(text).toMatch(/api-1 → db-1 +\[\d+\] UPDATE accounts .* \[-?\d+, \d\].*server\.mjs:\d+ deposit/);
   const marked = run.steps.filter(({ isWitness }) => isWitness).map(({ title }) => title);
-  expect(marked.join('\n')).toMatch(/^write pg\/pg_wal\/\w+ \(\d+ bytes\)/m);
+  expect(marked.join('\n')).toMatch(/^write PostgreSQL's write-ahead log pg\/pg_wal\/\w+ \(\d+ bytes\)/m);
   expect(run.steps.filter(({ title, notes }) => /bytes\)/.test(title) && /not synced/.test(notes))).toEqual(
     [],
   );

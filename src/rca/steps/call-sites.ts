@@ -2,6 +2,7 @@
  * Chooses the frame that stands for a step. A line from which steps of many shapes come is in a shared
  * helper, such as a function that makes every request; its caller says more.
  */
+import { isInPackage } from '../../core/code-position.ts';
 import type { StackFrame } from '../../core/stack.ts';
 import type { Draft } from './draft.ts';
 import { shapeOf } from './repeats.ts';
@@ -9,9 +10,7 @@ import { shapeOf } from './repeats.ts';
 /** Enough for a message's type or first key, and short of most values. */
 const SHAPE_LENGTH = 20;
 
-export function isInPackage({ file }: StackFrame): boolean {
-  return /node_modules[/\\](?!faultline)/.test(file);
-}
+export { isInPackage };
 
 /** Returns the position in a step's stack. */
 export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {

@@ -1,5 +1,6 @@
 /** The steps of file operations, with the fate of each write, and what power failures have lost. */
 import type { FileCall, FileLoss, ProgramAction } from '../../core/program-action.ts';
+import type { FileDescriber } from './database-files.ts';
 import { at, byteCount, type Draft } from './draft.ts';
 import type { Moment } from './messages.ts';
 import { concatenated, payloadText } from './payload.ts';
@@ -8,6 +9,9 @@ type Call = Extract<ProgramAction, { kind: 'file' }> & Moment;
 
 /** Whether the data would mean nothing to a reader. */
 type Opacity = (data: Uint8Array) => boolean;
+
+/** What the file at a path of one node holds, if that is known. */
+type Contents = (path: string) => string | undefined;
 
 export interface FileWrite extends Moment {
   readonly node: string;
@@ -38,7 +42,12 @@ export function fileSteps(
   actions: readonly ProgramAction[],
   native: ReadonlySet<string>,
   cited: readonly number[] = [],
+  describeFile?: FileDescriber,
 ): FileSteps {
+  const contentsOn =
+    (node: string): Contents =>
+    (path) =>
+      describeFile?.(node, path);
   const isOnEnv = actions.some(({ kind }) => kind === 'message');
   const opacityOn =
     (node: string): Opacity =>
@@ -65,7 +74,8 @@ export function fileSteps(
       }
       unsynced.delete(node);
       const step = { kind: 'loss', order, atMs: timeNs / 1e6, lanes: [node], stack: [], notes: [] } as const;
-      for (const loss of action.losses) steps.push({ ...step, ...lossText(loss, opacityOn(node)) });
+      for (const loss of action.losses)
+        steps.push({ ...step, ...lossText(loss, opacityOn(node), describeFile?.(node, loss.path)) });
     }
     if (action.kind !== 'file') {
       if (action.kind !== 'receive' && action.kind !== 'close') open.delete(node);
@@ -91,7 +101,9 @@ export function fileSteps(
       groups.push(open.get(node)!);
     }
   });
-  const calls = groups.map((group) => stepOf(group, writes, opacityOn(group[0]!.node)));
+  const calls = groups.map((group) =>
+    stepOf(group, writes, opacityOn(group[0]!.node), contentsOn(group[0]!.node)),
+  );
   return { steps: [...steps, ...calls], writes: [...writes.values()] };
 }
 
@@ -105,11 +117,16 @@ function continues(group: readonly Call[], call: Call, gapNs: number): boolean {
   return call.call === 'read' || (isSimultaneous && call.offset === last.offset! + (last.data?.length ?? 0));
 }
 
-function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, opacity: Opacity): Draft {
+function stepOf(
+  group: readonly Call[],
+  writes: ReadonlyMap<number, FileWrite>,
+  opacity: Opacity,
+  contents: Contents,
+): Draft {
   const { order, timeNs, node, stack, operation, call, paths } = group[0]!;
   const transfers = group.filter(({ data }) => data !== undefined);
   const data = concatenated(transfers.map((each) => each.data!));
-  const titles = group.slice(Math.max(1, transfers.length)).map((each) => callText(each, paths[0]));
+  const titles = group.slice(Math.max(1, transfers.length)).map((each) => callText(each, contents, paths[0]));
   const isOpaque = opacity(data);
   const size = call === 'read' || isOpaque ? ` (${byteCount(data.length)})` : '';
   const write = writes.get(transfers.at(-1)?.order ?? -1);
@@ -118,7 +135,7 @@ function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, 
     order,
     atMs: timeNs / 1e6,
     lanes: [node],
-    title: [callText(group[0]!) + size, ...titles].join(', '),
+    title: [callText(group[0]!, contents) + size, ...titles].join(', '),
     body: isOpaque ? '' : payloadText(data, call === 'read' ? 'end' : 'start'),
     notes: write === undefined ? syncNotes(group) : fateOf(write, group.at(-1)!.order),
     mishap: write?.lost ? 'lost' : group.some(({ error }) => error) ? 'failed' : undefined,
@@ -136,18 +153,23 @@ function isBinary(data: Uint8Array): boolean {
   return data.some((byte) => byte < 0x20 && !'\t\n\r'.includes(String.fromCharCode(byte)));
 }
 
-function callText({ call, paths, bytes, error }: FileCall, known?: string): string {
+function callText({ call, paths, bytes, error }: FileCall, contents: Contents, known?: string): string {
   const [verb, link] = call === 'exchange' ? ['swap the names of', ' and '] : [call, ' to '];
-  const on = paths.length === 1 && paths[0] === known ? '' : ` ${paths.map(pathText).join(link)}`;
+  const names = paths.map((path, i) => pathText(path, i === 0 ? contents(path) : undefined));
+  const on = paths.length === 1 && paths[0] === known ? '' : ` ${names.join(link)}`;
   return `${verb}${on}${bytes === undefined ? '' : ` to ${byteCount(bytes)}`}${error ? ` fails with ${error}` : ''}`;
 }
 
 /** Describes the call that a crash point prevented. Crash points have their own names for the syncs. */
-export function preventedCallText({ call, path }: { readonly call: string; readonly path: string }): string {
-  return `${call.startsWith('sync-') ? 'sync' : call} ${pathText(path || '.')}`;
+export function preventedCallText(
+  { call, path }: { readonly call: string; readonly path: string },
+  description?: string,
+): string {
+  return `${call.startsWith('sync-') ? 'sync' : call} ${pathText(path || '.', description)}`;
 }
 
-function pathText(path: string): string {
+function pathText(path: string, description: string | undefined): string {
+  if (description !== undefined) return `${description} ${path}`;
   return path === '.' ? 'the data directory' : path;
 }
 
@@ -188,21 +210,25 @@ function keptBytes({ offset, data }: Call, { isNameLost, after }: FileLoss): num
 function lossText(
   { path, isNameLost, revertedDirectory, before, after }: FileLoss,
   opacity: Opacity,
+  description: string | undefined,
 ): Pick<Draft, 'title' | 'body'> {
+  const name = pathText(path, description);
+  const file = pathText(path, description ?? 'the file');
+  const older = description === undefined ? path : `version of ${name}`;
   const textOf = (data: Uint8Array) => (opacity(data) ? '' : payloadText(data));
   const unsynced = revertedDirectory ? `the parent of the directory ${revertedDirectory}` : 'its directory';
   const cause = `${unsynced} was not synced`;
-  if (after === null) return { title: `loses the file ${path}: ${cause}`, body: textOf(before!) };
-  if (before === null) return { title: `has the file ${path} again: ${cause}`, body: textOf(after) };
-  if (isNameLost) return { title: `has an older ${path} again: ${cause}`, body: textOf(after) };
+  if (after === null) return { title: `loses ${file}: ${cause}`, body: textOf(before!) };
+  if (before === null) return { title: `has ${file} again: ${cause}`, body: textOf(after) };
+  if (isNameLost) return { title: `has an older ${older} again: ${cause}`, body: textOf(after) };
   const differing = before.findIndex((byte, i) => byte !== after[i]);
   if (differing === after.length) {
-    const count = `${byteCount(before.length - differing)} of ${path} (${differing} remain)`;
+    const count = `${byteCount(before.length - differing)} of ${name} (${differing} remain)`;
     return { title: `loses the last ${count}`, body: textOf(before.subarray(differing)) };
   }
   const from = differing < 0 ? before.length : differing;
   return {
-    title: `has older content in ${path} from byte ${from} on`,
+    title: `has older content in ${name} from byte ${from} on`,
     body: textOf(after.subarray(from)),
   };
 }

@@ -1,7 +1,8 @@
 /** The messages that programs have sent, and what became of each. Handshakes and segments do not appear. */
+
+import { isInPackage } from '../../core/code-position.ts';
 import type { CallStack, Flow, ProgramAction } from '../../core/program-action.ts';
 import type { Sender } from '../../protocols/call.ts';
-import { isInPackage } from './call-sites.ts';
 import { Dialogue } from './dialogue.ts';
 import type { Frame } from './framing.ts';
 import { payloadText } from './payload.ts';

@@ -9,6 +9,7 @@ import { isLandmark, type RunSteps, type SourceFrame, type Step } from '../../vi
 import { endingText, processLane, readableAssertions } from '../lamport-diagram.ts';
 import { eventText } from '../plain-text.ts';
 import { siteChooser } from './call-sites.ts';
+import { type FileDescriber, fileDescriber } from './database-files.ts';
 import type { Draft } from './draft.ts';
 import { envMessagesOf } from './env-messages.ts';
 import { fileSteps, preventedCallText } from './file-steps.ts';
@@ -60,10 +61,12 @@ export function stepsOf(input: StepsInput): RunSteps {
   const nodes = [...new Set([...input.nodes, ...onEnv.map(({ from }) => from)])].filter(
     (id) => id !== 'client',
   );
+  const describeFile = fileDescriber(input.actions);
   const files = fileSteps(
     actions,
     native,
     evidence.cited.map(({ at }) => at),
+    describeFile,
   );
   const [{ faults }, { writes }] = [input, files];
   const operations = new HistorySteps({ history, orders, nodes, witness, faults, messages, writes });
@@ -71,7 +74,7 @@ export function stepsOf(input: StepsInput): RunSteps {
     inOrder([
       ...withArmingsAsRoutine(operations.steps(), faults),
       ...files.steps,
-      ...actions.flatMap(processSteps),
+      ...actions.flatMap((action, order) => processSteps(action, order, describeFile)),
     ]),
   );
   const relevant = relevantMessages(messages, witness, evidence, input.untilNs);
@@ -159,7 +162,7 @@ function routineTest(
   };
 }
 
-function processSteps(action: ProgramAction, order: number): Draft[] {
+function processSteps(action: ProgramAction, order: number, describeFile: FileDescriber): Draft[] {
   const { node, timeNs, stack, operation } = action;
   const step = { order, atMs: timeNs / 1e6, lanes: [node], notes: [], stack, operation };
   switch (action.kind) {
@@ -177,7 +180,7 @@ function processSteps(action: ProgramAction, order: number): Draft[] {
         {
           ...step,
           kind: 'file',
-          title: preventedCallText(action),
+          title: preventedCallText(action, describeFile(node, action.path)),
           notes: ['the crash prevents it'],
           mishap: 'prevented',
         },
