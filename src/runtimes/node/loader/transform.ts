@@ -3,14 +3,8 @@
  * process, whereas a function can be called again for every start of every node.
  */
 import path from 'node:path';
-import {
-  type BuildFailure,
-  buildSync,
-  type Loader,
-  type Message,
-  type TransformOptions,
-  transformSync,
-} from 'esbuild';
+import { type BuildFailure, buildSync, type Loader, type TransformOptions, transformSync } from 'esbuild';
+import { type MappedCode, withAwaitsAsCalls, withAwaitsRestored } from './top-level-await.ts';
 
 export interface Transformed {
   /** Uses `require` for static imports, and the names in `GENERATED` for the rest. */
@@ -25,14 +19,6 @@ export interface Transformed {
 /** What the module's own `require`, `import()` and `import.meta` become. */
 export const GENERATED = { require: '__sim_require', import: '__sim_import', meta: '__sim_meta' } as const;
 
-/**
- * esbuild rejects top-level await in CommonJS output, but reports each position. These stand in for it during
- * the conversion: unary operators, which have the precedence of `await`, and a label on a `for` loop.
- */
-const AWAIT = '~+~+~';
-const FOR_AWAIT = '$fa$:';
-const LOOP = /(?<![\w$])(([\w$]+)\s*:\s*)?(for\s+)~\+~\+~/g;
-
 const DYNAMIC_IMPORT = /Promise\.resolve\(\)\.then\(\(\) => __toESM\d*\(require\(/g;
 const STATIC_IMPORT =
   /^(?:var \S+ = (?:__toESM\d*\()?|__reExport\d*\(\S+, )?require\(("(?:[^"\\]|\\.)*")\)/gm;
@@ -40,7 +26,15 @@ const STATIC_IMPORT =
 /** Throws a `SyntaxError` that gives the position. */
 export function transform(source: string, file: string, tsconfig?: string): Transformed {
   const loader = (/\.[cm]?(tsx?|jsx)$/.exec(file)?.[1] ?? 'js') as Loader;
-  return transformed(source, { file, tsconfig, loader }, source.includes('??'));
+  const input = { file, tsconfig, loader };
+  try {
+    return finished(runEsbuild(source, input, TO_COMMON_JS), false);
+  } catch (error) {
+    const { errors = [] } = error as Partial<BuildFailure>;
+    const awaits = errors.filter(({ text }) => text.startsWith('Top-level await'));
+    if (awaits.length === 0 || awaits.length < errors.length) throw syntaxError(error, file);
+    return finished(convertedWithAwaits(source, input), true);
+  }
 }
 
 interface Input {
@@ -49,27 +43,15 @@ interface Input {
   readonly loader: Loader;
 }
 
-function transformed(source: string, input: Input, mayCoalesce: boolean): Transformed {
-  const { file } = input;
-  try {
-    return convert(source, input, false);
-  } catch (error) {
-    const { errors = [] } = error as Partial<BuildFailure>;
-    const awaits = errors.filter(({ text }) => text.startsWith('Top-level await'));
-    if (awaits.length === 0 || awaits.length < errors.length) throw syntaxError(error, file);
-    if (!mayCoalesce) return convert(withoutAwaits(source, awaits), input, true);
-    return transformed(withoutCoalescing(source, input), { file, tsconfig: undefined, loader: 'js' }, false);
-  }
+function convertedWithAwaits(source: string, input: Input): MappedCode {
+  const { code, map } = withAwaitsAsCalls(runEsbuild(source, input, TO_STANDARD_JS));
+  const link = `//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+  const plain: Input = { file: input.file, tsconfig: undefined, loader: 'js' };
+  return withAwaitsRestored(runEsbuild(`${code}\n${link}`, plain, TO_COMMON_JS));
 }
 
-/**
- * The stand-in for `await` yields a number, so esbuild would drop the right side of `await x ?? y`.
- * An earlier pass therefore rewrites `??` as a comparison.
- */
-function withoutCoalescing(source: string, input: Input): string {
-  const { code, map } = runEsbuild(source, input, { supported: { 'nullish-coalescing': false } });
-  return `${code}\n//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
-}
+/** The parser reads neither types nor import assertions, and `await using` must become an expression. */
+const TO_STANDARD_JS = { supported: { 'import-assertions': false, using: false } } as const;
 
 const TO_COMMON_JS = {
   format: 'cjs',
@@ -81,7 +63,7 @@ function runEsbuild(
   contents: string,
   { file, tsconfig, loader }: Input,
   conversion: Pick<TransformOptions, 'format' | 'supported' | 'define'>,
-): { code: string; map: string } {
+): MappedCode {
   const options = {
     ...conversion,
     target: `node${process.versions.node}`,
@@ -98,36 +80,15 @@ function runEsbuild(
   return { code: textOf('.js'), map: textOf('.map') };
 }
 
-function convert(source: string, input: Input, hasTopLevelAwait: boolean): Transformed {
-  const { code, map } = runEsbuild(source, input, TO_COMMON_JS);
+function finished({ code, map }: MappedCode, hasTopLevelAwait: boolean): Transformed {
   // Padded, so that the source map stays correct.
   const dynamic = code.replace(DYNAMIC_IMPORT, (call) => `((${GENERATED.import}(`.padStart(call.length));
   return {
-    code: hasTopLevelAwait ? withAwaits(dynamic) : dynamic,
+    code: dynamic,
     sourceMap: map,
     hasTopLevelAwait,
     imports: [...code.matchAll(STATIC_IMPORT)].map(([, quoted]) => JSON.parse(quoted!) as string),
   };
-}
-
-function withoutAwaits(source: string, awaits: readonly Message[]): string {
-  const lines = source.split(/\r\n|[\n\r\u2028\u2029]/);
-  for (const { location } of awaits) {
-    const bytes = Buffer.from(lines[location!.line - 1]!);
-    bytes.write(AWAIT, location!.column);
-    lines[location!.line - 1] = bytes.toString();
-  }
-  const continued = new Set([...source.matchAll(/\bcontinue +([\w$]+)/g)].map(([, label]) => label));
-  // A label to which the body continues must stay right in front of its loop.
-  return lines
-    .join('\n')
-    .replace(LOOP, (_, prefix: string = '', label: string, loop: string) =>
-      continued.has(label) ? FOR_AWAIT + prefix + loop : prefix + FOR_AWAIT + loop,
-    );
-}
-
-function withAwaits(code: string): string {
-  return code.replaceAll(AWAIT, 'await ').replace(/\$fa\$:(\s*(?:[\w$]+:\s*)?)for\b/g, '$1for await');
 }
 
 function syntaxError(error: unknown, file: string): unknown {
