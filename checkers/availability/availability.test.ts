@@ -182,7 +182,7 @@ describe('while no fault is active', () => {
     expect(check(list, healed(1500)).valid).toBe(true);
     expect(check(list, healed(600))).toMatchObject({
       valid: false,
-      summary: expect.stringContaining('the end of the TCP backoff'),
+      summary: expect.stringContaining('the end of the fault and its network timeouts'),
     });
   });
 

@@ -65,3 +65,21 @@ it('warns about a rolling fault that overruns its duration', () => {
   const steps = [15_000, 18_000].map((atMs) => ({ atMs, scheduleIndex: 0 }));
   expect(warningsOf(...steps)[0]).toMatch(/line 1: .* took 4.0 s instead of 1.0 s for its 2 nodes/);
 });
+
+it.each([
+  ['hold', {}, [expect.stringContaining('has no "duration", so each delay lasted only 20 ms')]],
+  ['hold', { durationMs: 20 }, []],
+  ['kill', {}, []],
+])('says if a %s-step with %j delayed only by the default', (variant, settings, expected) => {
+  const f = `${variant}-step`;
+  const value = { nodes: ['n1'], scheduleIndex: 0, durationMs: 20 };
+  const entry = { atS: 0, forS: 1, fault: f, on: [], settings, line: 1 };
+  const warnings = scheduleWarnings(true, {
+    scenario: { schedule: { file: 'f.yaml', faults: [entry] } },
+    history: History.of(
+      ['invoke', 'info'].map((type) => ({ process: 'nemesis', type, f, value, timeNs: 0 })),
+    ),
+    faults: [{ ...value, kind: 'step', variant, atMs: 0, effectCount: 1 }],
+  });
+  expect(warnings).toEqual(expected);
+});

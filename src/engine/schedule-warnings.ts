@@ -1,13 +1,14 @@
 /** Warns about the entries of a schedule that a run did not carry out as written. */
 
 import type { Effect } from '../core/cluster.ts';
-import { type FaultKind, isFaultOfKind } from '../core/faults/fault-kind.ts';
+import { type FaultKind, faultTraits, isFaultOfKind } from '../core/faults/fault-kind.ts';
 import { type FaultRecord, lastHealMs, stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
-import { isShrunk } from '../core/scenario.ts';
+import { isShrunk, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import { optionsFor } from '../run/resolve/fault-parameters.ts';
 import { type ScheduleOutcome, scheduleOutcomes, WAS_SKIPPED } from '../run/schedule-outcomes.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { duration } from '../text/format.ts';
@@ -23,6 +24,8 @@ interface ScheduledOp {
   readonly f: string;
   readonly nodes: readonly string[];
   readonly evidence: Effect['evidence'];
+  /** How long a step fault delays what it hits. */
+  readonly delayMs: number | undefined;
   readonly startMs: number;
   readonly endMs: number;
 }
@@ -42,6 +45,7 @@ export function scheduleWarnings(
     ...outcomes.flatMap((outcome) => [
       effectWarning(outcome),
       durationWarning(outcome, ops),
+      defaultDelayWarning(outcome, ops, run.scenario),
       overrunWarning(outcome),
       heldStartWarning(outcome, ops),
     ]),
@@ -63,6 +67,7 @@ function scheduledOps(history: History, entries: readonly ScheduledFault[]): Sch
       f: history.fAt(i),
       nodes,
       evidence,
+      delayMs: Object(history.valueAt(i)).durationMs,
       startMs: history.timeNsAt(history.pairOf(i)) / 1e6,
       endMs: history.timeNsAt(i) / 1e6,
     });
@@ -90,6 +95,25 @@ function effectWarning({ name, records }: ScheduleOutcome): string | undefined {
   const nodes = ineffective.flatMap((record) => record.nodes).join(', ');
   const reason = whyIneffective(ineffective[0]!);
   return `${name} had no proven effect${nodes && ` on ${nodes}`}${reason === undefined ? '' : ` (${reason})`}`;
+}
+
+/** `for` is easily taken for the length of a step fault's delay. */
+function defaultDelayWarning(
+  { entry, name, records }: ScheduleOutcome,
+  ops: readonly ScheduledOp[],
+  { nemesisOptions }: Scenario,
+): string | undefined {
+  const isDelay = records
+    .map(faultTraits)
+    .some(({ kind, variant }) => kind === 'step' && (variant === 'hold' || variant === 'pause'));
+  const delayMs = ops.find((op) => op.entry === entry)?.delayMs;
+  if (!isDelay || delayMs === undefined) return undefined;
+  const given = { ...optionsFor(records[0]!.nemesis, nemesisOptions), ...entry.settings, ...entry.texts };
+  if ('duration' in given || 'durationMs' in given) return undefined;
+  return (
+    `${name} has no "duration", so each delay lasted only ${delayMs} ms; ` +
+    '"for" is how long the fault waits for its step'
+  );
 }
 
 function durationWarning(

@@ -25,3 +25,20 @@ it.each([
   const history = History.of([{ type: 'invoke', process: 'nemesis', f, value, timeNs: 0 }]);
   expect(historyLines(history, [])).toEqual([`0.000 s  nemesis     ${text}`]);
 });
+
+it('names only the nodes that a heal has started', () => {
+  const nodes = ['n1', 'n2'];
+  const heal = (started) => [
+    { type: 'invoke', process: 'nemesis', f: 'start', value: { nodes }, timeNs: 0 },
+    {
+      type: 'info',
+      process: 'nemesis',
+      f: 'start',
+      value: { nodes, effect: { count: 0, evidence: { started } } },
+      timeNs: 0,
+    },
+  ];
+  expect(historyLines(History.of([['n2'], []].flatMap(heal)), [])).toEqual([
+    '0.000 s  nemesis     start on n2',
+  ]);
+});

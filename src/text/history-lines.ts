@@ -1,10 +1,12 @@
 /** A short history as text: each operation with its response, and each fault. */
 
 import type { FaultRecord } from '../core/faults/fault-record.ts';
+import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import type { Op } from '../core/history/op.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { invocationTextAt } from '../rca/lamport-diagram.ts';
-import { faultText } from '../rca/steps/fault-text.ts';
+import { faultText, fieldsOf } from '../rca/steps/fault-text.ts';
 import { anomaliesOf } from '../views/seed.ts';
 import { moment, plural } from './format.ts';
 
@@ -17,7 +19,9 @@ export function historyLines(
   witness: readonly number[],
   faults: readonly FaultRecord[] = [],
 ): string[] {
-  const invocations = [...history].filter(({ type }) => type === 'invoke');
+  const invocations = [...history]
+    .filter(({ type }) => type === 'invoke')
+    .flatMap((op) => (op.process === 'nemesis' ? asCarriedOut(op, history, faults) : op));
   const lines = invocations.slice(-LINES_MAX).map((op) => {
     const isFault = op.process === 'nemesis';
     const who = (isFault ? 'nemesis' : `process ${op.process}`).padEnd(10);
@@ -32,6 +36,22 @@ export function historyLines(
   });
   const omitted = invocations.length - lines.length;
   return omitted === 0 ? lines : [`… ${plural(omitted, 'earlier step')}`, ...lines];
+}
+
+/**
+ * The final heal asks for every node to be started, but its line names only those that it has started.
+ * A heal that has neither started a node nor ended a fault gets no line.
+ */
+function asCarriedOut(op: Op, history: History, faults: readonly FaultRecord[]): Op[] {
+  const completion = history.pairOf(op.index);
+  const started = completion === NONE ? undefined : outcomeOf(history.valueAt(completion)).evidence.started;
+  if (!Array.isArray(started) || faults.some(({ f }) => f === op.f)) return [op];
+  const timeMs = op.timeNs / 1e6;
+  const ended = faults.filter(
+    ({ healedBy, atMs, untilMs }) => healedBy === op.f && atMs <= timeMs && timeMs < (untilMs ?? Infinity),
+  );
+  const nodes = started.length > 0 ? started : [...new Set(ended.flatMap((fault) => fault.nodes))];
+  return nodes.length === 0 ? [] : [{ ...op, value: { ...fieldsOf(op.value), nodes } }];
 }
 
 /** Those of a run, with the witness of its most severe anomaly. */

@@ -24,6 +24,7 @@ import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
 import { searchLines, untriedText } from './search.ts';
 import {
+  outageTraits,
   qualifiedVerdict,
   seedEgressWarnings,
   seedWarnings,
@@ -56,8 +57,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
-  const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
-  const hasSchedule = results.every(({ scenario }) => scenario.schedule !== undefined);
+  const effective = soak.coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
   const notes = mergedRecoveryNotes(results);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
@@ -76,11 +76,10 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       probes ? 'probes' : 'operations',
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
-    labelled('faults', grouped(faults)),
+    labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${grouped(effective)} effective`),
     ...(notes.keptBounds ? [labelled('bounds', keptBoundsText(notes.keptBounds))] : []),
     ...coverageLines(soak.coverage, {
-      isSingleNode,
-      hasSchedule,
+      ...outageTraits(results),
       drawsFaults: soak.drawsFaults === true,
       isProbing: probes !== undefined,
     }),

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { soakWarnings } from './warnings.ts';
+import { outageTraits, outageWarnings, soakWarnings } from './warnings.ts';
 
 it('warns that a valid soak of services has not tried all recipes', () => {
   const warningsOf = (seeds, valid = true) =>
@@ -17,4 +17,15 @@ it('warns that a valid soak of services has not tried all recipes', () => {
   expect(warningsOf(12)).toEqual([expect.stringContaining('had tried these recipes: backlog')]);
   expect(warningsOf(30)).toEqual([]);
   expect(warningsOf(12, false)).toEqual([]);
+});
+
+it.each([
+  [['kill', 'pause'], [], 'try a single --nemesis, --nemesis-targets one and a longer'],
+  [['kill'], [], 'try --nemesis-targets one and a longer'],
+  [['kill'], ['one'], 'try a longer --nemesis-interval'],
+])('advises only options that a run with %j on %j lacks', (nemeses, nemesisTargets, advice) => {
+  const traits = outageTraits([{ scenario: { nemeses, nemesisTargets } }]);
+  expect(outageWarnings({ downMs: 59_000, underFaultsMs: 60_000 }, traits)).toEqual([
+    expect.stringContaining(advice),
+  ]);
 });

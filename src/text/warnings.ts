@@ -34,6 +34,9 @@ export interface OutageTraits {
   readonly isSingleNode?: boolean;
   readonly hasSchedule?: boolean;
   readonly hasOneFault?: boolean;
+  readonly hasOneNemesis?: boolean;
+  /** `--nemesis-targets one` was given. */
+  readonly hasOneVictim?: boolean;
   /** faultline chose the faults itself. */
   readonly drawsFaults?: boolean;
   /** The load consists of probes or test commands, whose completions do not show an outage. */
@@ -44,6 +47,8 @@ export function outageTraits(runs: readonly Pick<SeedResult, 'scenario'>[]): Out
   return {
     isSingleNode: runs.every(({ scenario }) => scenario.nodes === 1),
     hasSchedule: runs.every(({ scenario }) => scenario.schedule !== undefined),
+    hasOneNemesis: runs.every(({ scenario }) => scenario.nemeses?.length === 1),
+    hasOneVictim: runs.every(({ scenario }) => scenario.nemesisTargets?.includes('one')),
     isProbing: runs.every(({ scenario }) => scenario.workload === TEST_COMMANDS),
   };
 }
@@ -61,11 +66,14 @@ export function outageClauses(downtime: Downtime, traits: OutageTraits): string[
   ];
 }
 
-function outageAdvice({ hasSchedule, hasOneFault }: OutageTraits): string {
+function outageAdvice({ hasSchedule, hasOneFault, hasOneNemesis, hasOneVictim }: OutageTraits): string {
   // A run with a schedule accepts no options that choose faults.
   if (hasSchedule) return 'also schedule faults that hit only one node and outlast a failover';
   if (hasOneFault) return 'raise --time-limit, because the run had only one fault';
-  return 'also try one --nemesis, --nemesis-targets one and a longer --nemesis-interval';
+  const untried = [hasOneNemesis ? [] : 'a single --nemesis', hasOneVictim ? [] : '--nemesis-targets one']
+    .flat()
+    .join(', ');
+  return `also try ${untried && `${untried} and `}a longer --nemesis-interval`;
 }
 
 export function outageWarnings(downtime: Downtime, traits: OutageTraits): string[] {

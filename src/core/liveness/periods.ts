@@ -21,7 +21,7 @@ export const PERIOD_BEGINNINGS: Readonly<Record<QuietPeriod['after'], string>> =
   start: 'the start',
   heal: 'the heal',
   'last-heal': 'the last heal',
-  backoff: 'the end of the TCP backoff',
+  backoff: 'the end of the fault and its network timeouts',
 };
 
 /**
