@@ -6,7 +6,7 @@ export interface CodePosition {
 }
 
 /** Where npm, pip and Go install packages. Go's `-trimpath` leaves only a module's path with its version. */
-const PACKAGE_ROOTS = [
+const PACKAGE_ROOTS: readonly RegExp[] = [
   /^(.*\/)?(node_modules|site-packages|dist-packages)\//,
   /^(.*\/pkg\/mod\/)?(?=[^/].*@v\d.*\.go$)/,
   /^(.*\/)?vendor\/(?=.*\.go$)/,
@@ -35,8 +35,8 @@ export function shortPosition({ file, line }: CodePosition): string {
 
 /**
  * `api.mjs:10`, or `pg/lib/client.js:123, called from api.mjs:10`. The stack starts with the innermost frame.
- * Without a frame of the user's, the caller is the outermost other package, which the user has more likely
- * chosen than a driver below it.
+ * Without a frame of the user's, the caller is the outermost frame of another package, where the background
+ * work of an ORM or a job queue starts.
  */
 export function positionText<Frame extends CodePosition>(
   stack: readonly Frame[],
@@ -47,11 +47,11 @@ export function positionText<Frame extends CodePosition>(
   if (!isInPackage(innermost)) return userPosition(innermost);
   const own = stack.find((frame) => !isInPackage(frame));
   if (own !== undefined) return `${shortPosition(innermost)}, called from ${userPosition(own)}`;
-  const names = stack.map(packageName);
-  const outer = stack[names.indexOf(names.findLast((name) => name !== names[0]) ?? '')];
+  const outer = stack.findLast((frame) => packageName(frame) !== packageName(innermost));
   return shortPosition(innermost) + (outer === undefined ? '' : `, called from ${shortPosition(outer)}`);
 }
 
-function packageName({ file }: CodePosition): string {
+/** For a position in a package. */
+export function packageName({ file }: Pick<CodePosition, 'file'>): string {
   return /^(.+@v\d|@[^/]+\/)?[^/]*/.exec(shortPath(file))![0];
 }

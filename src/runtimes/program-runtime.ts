@@ -35,6 +35,10 @@ export interface Output {
 export interface ProgramExit extends ExitStatus {
   /** The uncaught error that ended it, if any. */
   readonly error?: unknown;
+  /** The error is the reason of a rejected promise that had no handler. */
+  readonly isRejection?: boolean;
+  /** For an 'error' event without a listener: the stacks of the error and the event, as Node prints them. */
+  readonly emissionStack?: string | undefined;
 }
 
 export interface CommandOptions extends CommandContext, Output {

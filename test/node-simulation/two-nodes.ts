@@ -8,6 +8,7 @@ import { simFaults } from '../../src/deployments/sim/faults.ts';
 import { SimTime } from '../../src/deployments/sim/time.ts';
 import { seedDataDirectory } from '../../src/runtimes/data-directory.ts';
 import { NodeRuntime } from '../../src/runtimes/node/runtime.ts';
+import type { ProgramExit } from '../../src/runtimes/program-runtime.ts';
 import { REAL_DISK } from '../../src/runtimes/real-disk.ts';
 import { dataDirectory } from '../../src/sim/kernel/fs/file-tree.ts';
 import { Kernel } from '../../src/sim/kernel/kernel.ts';
@@ -24,6 +25,7 @@ const PRELUDE = `
 export class TwoNodes {
   readonly recorded: string[] = [];
   readonly output: string[] = [];
+  readonly exits: ProgramExit[] = [];
   readonly world = new SimWorld({
     seed: 1,
     nodes: ['n1', 'n2'],
@@ -62,7 +64,7 @@ export class TwoNodes {
       cwd: dataDirectory(node),
       onStdout: print,
       onStderr: print,
-      onExit: () => {},
+      onExit: (exit) => void this.exits.push(exit),
     });
     await this.run(1);
     return new WeakRef(program);

@@ -228,4 +228,10 @@ it('crashes have one signature if only their node, time, position and values dif
   expect(
     signature('n1 exited unexpectedly at 0.7', 'uncaught TypeError: page 7 is full, at a.js:18:29'),
   ).not.toBe(corrupt);
+  // Earlier releases stored these reasons without their endings.
+  for (const [stored, ending] of [
+    ['uncaught Error: x (exit code 1)', '; a promise rejection was unhandled'],
+    ['panic: x (exit code 2)', ', at main.go:3'],
+  ])
+    expect(signature('n1 exited at 1', stored + ending)).toBe(signature('n1 exited at 1', stored));
 });

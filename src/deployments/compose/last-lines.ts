@@ -1,6 +1,8 @@
 /** The end of a container's log, for messages. */
+import { EXIT_LINES, logTail } from '../server/exit-reason.ts';
+import { loggedError } from '../server/uncaught-error.ts';
 
-const KEPT_LINES = 5;
+const SHOWN_LINES = 5;
 const LINE_CHARS_MAX = 200;
 
 export class LastLines {
@@ -8,10 +10,13 @@ export class LastLines {
 
   add(line: string): void {
     this.#lines.push(line.slice(0, LINE_CHARS_MAX));
-    if (this.#lines.length > KEPT_LINES) this.#lines.shift();
+    if (this.#lines.length > EXIT_LINES) this.#lines.shift();
   }
 
   get text(): string {
-    return this.#lines.length === 0 ? 'it logged nothing' : `its last log lines: ${this.#lines.join(' | ')}`;
+    if (this.#lines.length === 0) return 'it logged nothing';
+    const { position, origin } = loggedError(this.#lines) ?? {};
+    const tail = `its last log lines: ${logTail(this.#lines, SHOWN_LINES)}`;
+    return [tail, position && `the error was raised at ${position}`, origin].filter(Boolean).join('; ');
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exitCodeText, exitReason, lastLogLines } from './exit-reason.ts';
+import { exitCodeText, exitReason, lastLogLines, logTail } from './exit-reason.ts';
 
 it.each([
   [
@@ -14,7 +14,7 @@ it.each([
       '}',
       'Node.js v20.1.0',
     ],
-    'uncaught TypeError: no y, at g (/app/a.js:3:5) (exit code 1)',
+    'uncaught TypeError: no y, at l/i.js:1, called from g (/app/a.js:3:5) (exit code 1)',
   ],
   [
     ['Traceback (most recent call last):', '  File "/app/a.py", line 7, in f', '    d[1]', 'KeyError: 1'],
@@ -42,4 +42,63 @@ it("shows npm's message without its fields and its advice", () => {
 
 it('says what exit code 127 means', () => {
   expect([1, 127].map(exitCodeText)).toEqual(['exit code 1', expect.stringMatching(/127.*not found/)]);
+});
+
+const NODE_CRASH = `      ^
+Error: closed
+    at end (/app/node_modules/pg/lib/client.js:123:73)
+Emitted 'error' event on Client instance at:
+    at relay (/app/a.js:9:1) {
+  code: 'X'
+}
+Node.js v20.1.0`;
+
+it.each([
+  [
+    'Node',
+    NODE_CRASH,
+    "uncaught Error: closed, at pg/lib/client.js:123 (S); an 'error' event on Client had no listener " +
+      '(emitted at relay (/app/a.js:9:1))',
+  ],
+  [
+    'Python',
+    `Traceback (most recent call last):
+  File "/app/a.py", line 7, in f
+  File "/usr/lib/python3.11/site-packages/redis/connection.py", line 20, in connect
+  File "/usr/lib/python3.11/socket.py", line 851, in create_connection
+OSError: refused`,
+    'uncaught OSError: refused, at redis/connection.py:20, called from /app/a.py:7 (S)',
+  ],
+  [
+    'Go',
+    `panic: closed
+goroutine 7 [running]:
+sync.(*WaitGroup).Add(0x0)
+\t/usr/local/go/src/sync/waitgroup.go:62 +0xd8
+go.etcd.io/bbolt.(*DB).Close(...)
+\t/go/pkg/mod/go.etcd.io/bbolt@v1.3.0/db.go:40
+main.save()
+\t/app/main.go:12 +0x1d`,
+    'panic: closed (S), at go.etcd.io/bbolt@v1.3.0/db.go:40, called from /app/main.go:12',
+  ],
+  [
+    'Java',
+    `Exception in thread "main" E
+\tat java.base/java.net.Socket.connect(Socket.java:633)
+\tat org.db.Pool.get(Pool.java:5)
+\tat com.shop.data.Orders.save(Orders.java:8)
+\tat com.shop.App.main(App.java:3)`,
+    'Exception in thread "main" E (S), at org.db.Pool.get (Pool.java:5), ' +
+      'called from com.shop.data.Orders.save (Orders.java:8)',
+  ],
+])("finds the package and the user's line in a trace of %s", (_, log, reason) => {
+  expect(exitReason('S', log.split('\n'))).toBe(reason);
+});
+
+it.each([
+  [NODE_CRASH, 'Error: closed | … | } | Node.js v20.1.0'],
+  ['ready\nError: x\n    at f\n    at g', 'Error: x | at f | at g'],
+  ['Error: x\n    at f\nready\nserving', 'ready | serving'],
+])('the tail of a log has the message of the stack trace that ends it (%#)', (log, tail) => {
+  expect(logTail(log.split('\n'), 2)).toBe(tail);
 });

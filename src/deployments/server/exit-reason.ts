@@ -1,6 +1,7 @@
 /** Says why a server exited, from its exit status and the end of its log. Its own error comes first. */
 
 import { NOT_FOUND_STATUS } from '../../runtimes/script-problem.ts';
+import { loggedError, type UncaughtError } from './uncaught-error.ts';
 
 /** How many of the last log lines a caller should retain: a stack trace and its error's fields fit. */
 export const EXIT_LINES = 60;
@@ -8,11 +9,6 @@ const SHOWN_LINES = 3;
 const SHOWN_CHARS_MAX = 600;
 /** Servers often log the error first, followed by many lines about shutting down. */
 const ERROR_LINE = /error|fatal|panic|fail|cannot|denied|invalid/i;
-const NODE_FOOTER = /^Node\.js v\d/;
-const NODE_CARET = /^\s*\^+\s*$/;
-const NODE_FRAME = /^\s+at (.+?)(?: \{)?$/;
-const PANIC = /^(panic: |fatal error: |thread '.*' panicked at |Exception in thread )/;
-const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+)/;
 const NPM_ERROR = /^npm (error|ERR!)( |$)/;
 const NPM_ERROR_FIELD = /^npm \S+\s*($|(code|syscall|path|errno) )/;
 
@@ -28,11 +24,19 @@ export function exitCodeText(code: number | null): string {
 
 /** `status` is `exit code 1` or the like. */
 export function exitReason(status: string, lines: readonly string[]): string {
-  const error = nodeError(lines) ?? pythonError(lines) ?? lines.findLast((line) => PANIC.test(line));
-  if (error !== undefined) return `${error.slice(0, SHOWN_CHARS_MAX)} (${status})`;
+  const error = loggedError(lines);
+  if (error !== undefined) return crashReason(status, error);
   const last = withoutNpmDetails(lines).at(-1) ?? '';
   if (ERROR_LINE.test(last)) return `${last.trim().slice(0, SHOWN_CHARS_MAX)} (${status})`;
   return `${status}; ${lastLogLines(lines)}`;
+}
+
+/** The signatures that suites have stored depend on the text before `, at`, so that text must not change. */
+export function crashReason(status: string, { headline, isPanic, position, origin }: UncaughtError): string {
+  const where = position === undefined ? '' : `, at ${position}`;
+  if (isPanic) return `${headline.slice(0, SHOWN_CHARS_MAX)} (${status})${where}`;
+  const error = `uncaught ${headline}`.slice(0, SHOWN_CHARS_MAX);
+  return `${error}${where} (${status})${origin === undefined ? '' : `; ${origin}`}`;
 }
 
 export function lastLogLines(log: readonly string[]): string {
@@ -48,34 +52,22 @@ export function lastLogLines(log: readonly string[]): string {
   return `last log lines: ${shown.map((line) => line.slice(0, SHOWN_CHARS_MAX)).join(' | ')}`;
 }
 
+/** The last `count` lines. If those start within a stack trace, the line of its error precedes them. */
+export function logTail(lines: readonly string[], count: number): string {
+  const start = Math.max(0, lines.length - count);
+  const tail = lines.slice(start).map((line) => line.trim());
+  const headline = loggedError(lines)?.headline;
+  const heading = lines.findLastIndex((line, i) =>
+    headline === undefined ? i <= start && /^[^\s}]/.test(line) : line.includes(headline),
+  );
+  if (heading < 0 || heading >= start) return tail.join(' | ');
+  return [lines[heading], ...(heading + 1 < start ? ['…'] : []), ...tail].join(' | ');
+}
+
 /** npm prints the fields of an error, its message, and then general advice. Only the message is retained. */
 function withoutNpmDetails(lines: readonly string[]): readonly string[] {
   const end = lines.findLastIndex((line) => NPM_ERROR.test(line)) + 1;
   const start = lines.findLastIndex((line, i) => i < end && !NPM_ERROR.test(line)) + 1;
   const message = lines.slice(start, end).find((line) => !NPM_ERROR_FIELD.test(line));
   return message === undefined ? lines : lines.toSpliced(start, end - start, message);
-}
-
-/** Node prints the source line with a caret under it, the error, its stack, and its own version. */
-function nodeError(lines: readonly string[]): string | undefined {
-  const footer = lines.findLastIndex((line) => NODE_FOOTER.test(line));
-  const caret = lines.findLastIndex((line, i) => i < footer && NODE_CARET.test(line));
-  // An error without a position in the source, as from JSON.parse, has no caret.
-  const start = caret < 0 ? lines.findLastIndex((line) => /^\w*Error\b/.test(line)) : caret + 1;
-  if (start < 0 || footer < Math.max(0, lines.length - SHOWN_LINES)) return undefined;
-  const [error, ...rest] = lines.slice(start, footer).filter((line) => line.trim() !== '');
-  if (error === undefined) return undefined;
-  const frames = rest.flatMap((line) => NODE_FRAME.exec(line)?.[1] ?? []);
-  const own = frames.filter((frame) => /:\d+:\d+/.test(frame) && !/(^|\()node:/.test(frame));
-  const frame = own.find((each) => !each.includes('node_modules')) ?? own[0];
-  return `uncaught ${error.trim()}${frame === undefined ? '' : `, at ${frame}`}`;
-}
-
-/** Python prints the frames, innermost last, and then the error. */
-function pythonError(lines: readonly string[]): string | undefined {
-  const index = lines.findLastIndex((line) => PYTHON_FRAME.test(line));
-  const rest = lines.slice(index + 1).filter((line) => !line.startsWith(' '));
-  if (index < 0 || rest.length !== 1) return undefined;
-  const [, file, line] = PYTHON_FRAME.exec(lines[index]!)!;
-  return `uncaught ${rest[0]}, at ${file}:${line}`;
 }

@@ -1,10 +1,7 @@
 /** One node of a server target in the simulator: prepares its data directory and runs its programs. */
 
-import path from 'node:path';
-import { messageOf } from '../../core/errors.ts';
 import type { ExecProblem } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
-import { formatFrame, framesOf } from '../../core/stack.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
 import { searchPath } from '../../runtimes/native/search-path.ts';
 import type {
@@ -19,7 +16,8 @@ import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
-import { EXIT_LINES, exitCodeText, exitReason } from '../server/exit-reason.ts';
+import { crashReason, EXIT_LINES, exitCodeText, exitReason } from '../server/exit-reason.ts';
+import { thrownError } from '../server/uncaught-error.ts';
 import { requestedRuntime } from './fallback-obstacle.ts';
 import type { SimNode, SimNodeEvents } from './node-set.ts';
 import type { Preparation } from './preparation.ts';
@@ -190,19 +188,11 @@ export class SimServer implements SimNode {
       return;
     }
     const reason =
-      'error' in exit ? `uncaught ${describe(exit.error)} (${status})` : exitReason(status, this.#lastLines);
+      'error' in exit ? crashReason(status, thrownError(exit)) : exitReason(status, this.#lastLines);
     // As on a real deployment, no policy repeats a `prepare` command that has failed by itself.
     const isFinal = !this.#isPrepared && this.#host.world.isFaultFree;
     if (this.#machine.process !== null) this.#events.onExit(reason, exit.code !== 0, isFinal);
     const error = new Error(reason);
     throw Object.assign(error, { stack: Object(exit.error).stack ?? '' });
   }
-}
-
-/** Without the directory: the reason is part of the trace, which must not depend on where the files are. */
-function describe(thrown: unknown): string {
-  const frames = framesOf(thrown);
-  const frame = frames.find(({ file }) => !file.includes('node_modules')) ?? frames[0];
-  const where = frame && `, at ${formatFrame({ ...frame, file: path.basename(frame.file) })}`;
-  return `${thrown instanceof Error ? `${thrown.name}: ` : ''}${messageOf(thrown).split('\n')[0]}${where ?? ''}`;
 }

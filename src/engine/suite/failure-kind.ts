@@ -57,6 +57,7 @@ export function markerOf({ checker, reason }: Symptom): string {
   return reason
     .replace(/^.*? at [\d.]+ s: /, '')
     .replace(/, at .*/s, '')
+    .replace(/^(uncaught .* \(exit code \d+\)); .*/s, '$1')
     .replaceAll(/"[^"]*"|[\w-]*\d[\w-]*/g, '_');
 }
 

@@ -16,6 +16,8 @@ type Contents = (path: string) => string | undefined;
 export interface FileWrite extends Moment {
   readonly node: string;
   readonly path: string;
+  /** What the file holds, if it belongs to a known database. */
+  readonly description?: string | undefined;
   /** The file holds a database's pages or binary records, which are often left unsynced on purpose. */
   readonly isOpaque: boolean;
   /** When a sync has covered it. */
@@ -83,7 +85,8 @@ export function fileSteps(
     }
     const call = { ...action, order };
     if (call.call === 'write' && call.error === undefined) {
-      writes.set(order, { order, timeNs, node, path: call.paths[0]!, isOpaque: opacityOn(node)(call.data!) });
+      const [path, isOpaque] = [call.paths[0]!, opacityOn(node)(call.data!)];
+      writes.set(order, { order, timeNs, node, path, description: describeFile?.(node, path), isOpaque });
       pending.push(call);
     }
     const isCovered = ({ file, changes }: Call) => file === call.file && changes! <= call.durableChanges!;

@@ -137,7 +137,7 @@ export class HistorySteps {
         isMeanwhile(write.order) &&
         (write.synced?.order ?? response.order) >= response.order,
     );
-    const paths = [...new Set(unsynced.map(({ path }) => path))];
+    const paths = [...new Set(unsynced.map(({ path, description }) => description ?? path))];
     return [
       ...(nodes.length > 1 && !messages.some(isFromPeer)
         ? [`${node} received nothing from other nodes between this request and its response`]

@@ -4,6 +4,7 @@
  * scheduled it.
  */
 import { fileURLToPath } from 'node:url';
+import { packageName } from '../../core/code-position.ts';
 import type { CallStack } from '../../core/program-action.ts';
 import { callSites, type StackFrame } from '../../core/stack.ts';
 import type { OperationTracker } from '../../sim/operation-tracker.ts';
@@ -15,6 +16,8 @@ const SITES_MAX = 48;
 const FRAMES_MAX = 8;
 /** Before the line at which the operation waits. */
 const PACKAGE_FRAMES_MAX = 3;
+/** A driver's frames must leave room for those of the ORM or the job queue above it. */
+const FRAMES_PER_PACKAGE = 2;
 const OWN_DIRECTORY = fileURLToPath(new URL('../..', import.meta.url));
 const IN_PACKAGE = /[\\/]node_modules[\\/]/;
 
@@ -45,8 +48,21 @@ export class CallStacks {
     const inheritsOwn = this.inherited.length > 0 && !IN_PACKAGE.test(this.inherited[0]!.file);
     if (own.length === 0 && (inheritsOwn || sites.length === 0)) return this.inherited;
     const waiting = this.#waitingOfProgram()?.get(this.operations.current?.operation ?? -1);
-    const borrowed = waiting === undefined ? sites : [...sites.slice(0, PACKAGE_FRAMES_MAX), ...waiting];
-    return (own.length > 0 ? own : borrowed).slice(0, FRAMES_MAX).map((site) => this.#frameOf(site));
+    if (own.length === 0 && waiting === undefined) return this.#packageFrames(sites);
+    const shown = own.length > 0 ? own : [...sites.slice(0, PACKAGE_FRAMES_MAX), ...waiting!];
+    return shown.slice(0, FRAMES_MAX).map((site) => this.#frameOf(site));
+  }
+
+  /** The stack of a package's background work continues with that of the code which scheduled it. */
+  #packageFrames(sites: readonly NodeJS.CallSite[]): CallStack {
+    const counts = new Map<string, number>();
+    const fits = (file: string): boolean => {
+      const name = packageName({ file });
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+      return IN_PACKAGE.test(file) && counts.get(name)! <= FRAMES_PER_PACKAGE;
+    };
+    const running = sites.filter((site) => fits(site.getFileName()!)).map((site) => this.#frameOf(site));
+    return [...running, ...this.inherited.filter(({ file }) => fits(file))].slice(0, FRAMES_MAX);
   }
 
   /** Call when a promise is created. */

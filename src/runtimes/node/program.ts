@@ -29,7 +29,7 @@ import { PollRace } from './poll-race.ts';
 import type { ProgramHost, ProgramSpec } from './program-host.ts';
 import type { NodeRuntime } from './runtime.ts';
 import type { Overlay } from './shared-objects.ts';
-import { notSimulated } from './stack-trace.ts';
+import { notSimulated, stackWithEmission } from './stack-trace.ts';
 import { TimeZone } from './time-zone.ts';
 import type { Tenant } from './turns.ts';
 
@@ -372,16 +372,17 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   #emitUncaught(thrown: unknown, origin: string): void {
     try {
       this.#emitter.emit('uncaughtExceptionMonitor', thrown, origin);
-      if (!this.#emitter.emit('uncaughtException', thrown, origin)) this.#crash(thrown, 1);
+      if (!this.#emitter.emit('uncaughtException', thrown, origin))
+        this.#crash(thrown, 1, origin === 'unhandledRejection');
     } catch (again) {
       this.#crash(again, 7);
     }
   }
 
-  #crash(error: unknown, code: number): void {
+  #crash(error: unknown, code: number, isRejection = false): void {
     if (!this.isAlive) return;
     this.spec.onStderr(`${inspect(error)}\n`);
-    this.#finish(code, { error });
+    this.#finish(code, { error, isRejection, emissionStack: stackWithEmission(error) });
   }
 
   exit(code: number): never {
@@ -389,7 +390,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
     throw new Error('the simulated process has exited');
   }
 
-  #finish(code: number, cause: Pick<ProgramExit, 'error'>): void {
+  #finish(code: number, cause: Omit<ProgramExit, 'code' | 'signal'>): void {
     if (!this.isAlive) return;
     if (code !== 0 || this.#emitter.exitCode !== undefined) this.#emitter.exitCode = code;
     if (!this.#isExiting) {

@@ -16,7 +16,7 @@ import { keepHttpParsers } from './net/http-parsers.ts';
 import { Patches } from './patches.ts';
 import { trackPromises } from './promise-tracking.ts';
 import { type Overlay, SharedObjects } from './shared-objects.ts';
-import { notSimulated, prepareStackTrace } from './stack-trace.ts';
+import { notSimulated, prepareStackTrace, STACK_TRACE_LIMIT } from './stack-trace.ts';
 import { isMachineInUtc, TimeZone } from './time-zone.ts';
 
 const CLIENT_ADVICE = 'make the client a program (docs/reference/line-protocol.md)';
@@ -89,7 +89,7 @@ export class Turns {
     this.#patches.set(Blob.prototype, 'stream', blobStream);
     this.#patches.define(Event.prototype, 'timeStamp', { get: this.#timeStamp() });
     // Restored afterwards, in case a program changes it.
-    this.#patches.set(Error, 'stackTraceLimit', 10);
+    this.#patches.set(Error, 'stackTraceLimit', STACK_TRACE_LIMIT);
     this.#patches.set(Date.prototype, 'constructor', Date);
     if (!isMachineInUtc())
       for (const [name, method] of Object.entries(TimeZone.UTC.dateMethods()))

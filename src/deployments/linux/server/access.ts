@@ -20,6 +20,7 @@ import {
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
+import { EXIT_LINES, logTail } from '../../server/exit-reason.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, NoResponseError, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
@@ -29,7 +30,7 @@ import { ClientPrograms } from './client-programs.ts';
 const ROLE_POLL_MS = 200;
 const ROLE_TIMEOUT_MS = 1000;
 /**
- * How much is retained for error messages: log lines per node, distinct client errors, characters per line.
+ * How much is shown in error messages: log lines per node, distinct client errors, characters per line.
  */
 const LINES_MAX = 3;
 const CLIENT_ERRORS_MAX = 3;
@@ -160,7 +161,7 @@ export class ServerAccess {
   /** Receives each line of the nodes' logs. */
   onLine({ node, text }: Pick<LogLine, 'node' | 'text'>): void {
     if (!this.#options.nodes.some(({ id }) => id === node)) return;
-    this.#lines.set(node, [...(this.#lines.get(node) ?? []), text.slice(0, LINE_MAX)].slice(-LINES_MAX));
+    this.#lines.set(node, [...(this.#lines.get(node) ?? []), text.slice(0, LINE_MAX)].slice(-EXIT_LINES));
   }
 
   /** Client errors and the nodes' last log lines, to explain a run in which nothing succeeded. */
@@ -212,7 +213,7 @@ export class ServerAccess {
 
   lastLines(nodes: readonly ServerNode[]): string[] {
     const logged = nodes.filter(({ id }) => this.#lines.has(id));
-    return logged.map(({ id }) => `last log lines of ${id}: ${this.#lines.get(id)!.join(' | ')}`);
+    return logged.map(({ id }) => `last log lines of ${id}: ${logTail(this.#lines.get(id)!, LINES_MAX)}`);
   }
 
   #onClientError(id: string, message: string): void {

@@ -1,0 +1,140 @@
+/** Finds the error that ended a program, in its log or in the value that it threw in the simulator. */
+import { type CodePosition, positionText, shortPath } from '../../core/code-position.ts';
+import { messageOf } from '../../core/errors.ts';
+import { formatFrame, framesOf, type StackFrame } from '../../core/stack.ts';
+import type { ProgramExit } from '../../runtimes/program-runtime.ts';
+
+export interface UncaughtError {
+  /** The line with the error's type and message. */
+  readonly headline: string;
+  /** The headline itself says that the program crashed, as `panic: nil map` does. */
+  readonly isPanic?: boolean;
+  readonly position: string | undefined;
+  /** Why no handler received the error, if the runtime says so. */
+  readonly origin?: string | undefined;
+}
+
+const NODE_FOOTER = /^Node\.js v\d/;
+/** A wrapper, such as npm, may add lines after the footer. */
+const NODE_FOOTER_LINES = 3;
+const NODE_CARET = /^\s*\^+\s*$/;
+const NODE_EMISSION = /^Emitted 'error' event(?: on (.*) instance)? at:$/m;
+const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+)/;
+const PYTHON_RUNTIME = /^<frozen |\/lib(64)?\/python\d[\d.]*\/(?!(site|dist)-packages\/)/;
+const PANIC = /^(panic: |fatal error: |thread '.*' panicked at |Exception in thread )/;
+const GO_FRAME = /^\s+(.+\.go):(\d+)( |$)/;
+/** The first elements of the import paths of Go's standard library, and the built-in `panic`. */
+const GO_RUNTIME = new Set(
+  `archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar
+  flag fmt go hash html image index internal io iter log maps math mime net os panic path plugin reflect
+  regexp runtime slices sort strconv strings sync syscall testing text time unicode unique weak`.split(/\s+/),
+);
+const JAVA_FRAME = /^\s+at (?:\S*\/)?([^\s/(]+)\((.+:\d+)\)/;
+const JAVA_RUNTIME = /^(javax?|jdk|sun|com\.sun)\./;
+
+export function loggedError(lines: readonly string[]): UncaughtError | undefined {
+  return nodeError(lines) ?? pythonError(lines) ?? panicError(lines);
+}
+
+/** The positions have no directory, because the trace must not depend on where the project is. */
+export function thrownError({ error, isRejection, emissionStack = '' }: ProgramExit): UncaughtError {
+  const userPosition = (frame: StackFrame): string => formatFrame({ ...frame, file: shortPath(frame.file) });
+  const position = positionText(framesOf(error), userPosition);
+  return {
+    headline: `${error instanceof Error ? `${error.name}: ` : ''}${messageOf(error).split('\n')[0]}`,
+    position,
+    origin:
+      missingListenerText(emissionStack, position, userPosition) ??
+      (isRejection ? 'a promise rejection was unhandled' : undefined),
+  };
+}
+
+function missingListenerText(
+  stack: string,
+  errorPosition: string | undefined,
+  userPosition: (frame: StackFrame) => string,
+): string | undefined {
+  const emission = NODE_EMISSION.exec(stack);
+  if (emission === null) return undefined;
+  const position = positionText(framesOf({ stack: stack.slice(emission.index) }), userPosition);
+  const where = position === undefined || position === errorPosition ? '' : ` (emitted at ${position})`;
+  return `an 'error' event on ${emission[1] || 'EventEmitter'} had no listener${where}`;
+}
+
+/** Node prints the source line with a caret under it, the error, its stack, and its own version. */
+function nodeError(lines: readonly string[]): UncaughtError | undefined {
+  const footer = lines.findLastIndex((line) => NODE_FOOTER.test(line));
+  const caret = lines.findLastIndex((line, i) => i < footer && NODE_CARET.test(line));
+  // An error without a position in the source, as from JSON.parse, has no caret.
+  const start = caret < 0 ? lines.findLastIndex((line) => /^\w*Error\b/.test(line)) : caret + 1;
+  if (start < 0 || footer < Math.max(0, lines.length - NODE_FOOTER_LINES)) return undefined;
+  const [headline, ...rest] = lines.slice(start, footer).filter((line) => line.trim() !== '');
+  if (headline === undefined) return undefined;
+  // The error's fields open on the line of its last frame.
+  const stack = rest.map((line) => line.replace(/ \{$/, '')).join('\n');
+  // The stacks of an emission or a cause may follow, and their frames have not called those of the error.
+  const position = stack
+    .split(/\n(?!\s+(?:at|\.\.\.) )/)
+    .map((part) => positionText(framesOf({ stack: part }), formatFrame))
+    .find(Boolean);
+  return { headline: headline.trim(), position, origin: missingListenerText(stack, position, formatFrame) };
+}
+
+/** Python prints the frames, innermost last, and then the error. Chained errors come before them. */
+function pythonError(lines: readonly string[]): UncaughtError | undefined {
+  const end = lines.findLastIndex((line) => PYTHON_FRAME.test(line)) + 1;
+  const rest = lines.slice(end).filter((line) => !line.startsWith(' '));
+  if (end === 0 || rest.length !== 1) return undefined;
+  const start = lines.findLastIndex((line, i) => i < end && !line.startsWith(' ')) + 1;
+  const frames = lines
+    .slice(start, end)
+    .flatMap((line) => parsedPosition(PYTHON_FRAME, line) ?? [])
+    .reverse();
+  const shown = frames.filter(({ file }) => !PYTHON_RUNTIME.test(file));
+  return { headline: rest[0]!, position: positionText(shown.length > 0 ? shown : frames, fullPosition) };
+}
+
+/** Rust has the position in the headline. */
+function panicError(lines: readonly string[]): UncaughtError | undefined {
+  const index = lines.findLastIndex((line) => PANIC.test(line));
+  if (index < 0) return undefined;
+  const trace = lines.slice(index + 1);
+  return { headline: lines[index]!, isPanic: true, position: goPosition(trace) ?? javaPosition(trace) };
+}
+
+/** The failing goroutine comes first. A frame has a line with its function, and then one with its file. */
+function goPosition(trace: readonly string[]): string | undefined {
+  const [start, end] = trace.flatMap((line, i) => (/^(goroutine \d|created by )/.test(line) ? i : []));
+  if (start === undefined) return undefined;
+  const frames = trace.slice(start, end).flatMap((line, i, lines) => {
+    const root = /^[\w.-]+(?=\/)|^\w+/.exec(lines[i - 1] ?? '')?.[0] ?? '';
+    return GO_RUNTIME.has(root) ? [] : (parsedPosition(GO_FRAME, line) ?? []);
+  });
+  return positionText(frames, fullPosition);
+}
+
+/** A Java frame does not name its JAR, so the user's code is taken to share the domain of `main`. */
+function javaPosition(trace: readonly string[]): string | undefined {
+  const cause = trace.findIndex((line) => /^\s*(Caused by|Suppressed): /.test(line));
+  const frames = trace.slice(0, cause < 0 ? undefined : cause).flatMap((line) => {
+    const [, method, source] = JAVA_FRAME.exec(line) ?? [];
+    if (method === undefined || JAVA_RUNTIME.test(method)) return [];
+    return {
+      method,
+      text: `${method} (${source})`,
+      domain: method.split('.').slice(0, -2).slice(0, 2).join(),
+    };
+  });
+  const main = frames.find(({ method }) => method.endsWith('.main'));
+  const own = frames.findIndex(({ domain }) => domain === main?.domain);
+  return own > 0 ? `${frames[0]!.text}, called from ${frames[own]!.text}` : frames[0]?.text;
+}
+
+function parsedPosition(pattern: RegExp, text: string): CodePosition | undefined {
+  const [, file, line] = pattern.exec(text) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line) };
+}
+
+function fullPosition({ file, line }: CodePosition): string {
+  return `${file}:${line}`;
+}
