@@ -518,6 +518,7 @@ async function startCluster(
     keyCount: scenario.keyCount,
     resources: scenario.resources as LearnedResources | undefined,
     opTimeoutMs: scenario.opTimeoutS * 1000,
+    effectsWaitS: scenario.effectsWaitS,
     startTimeoutS: scenario.startTimeoutS,
     testsFirstStart: scenario.testsFirstStart,
     nativeNodes: scenario.nativeFallbacks?.flatMap(({ nodes }) => nodes),

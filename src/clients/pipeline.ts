@@ -48,6 +48,7 @@ export function waitsMsOf(
 export class Pipeline {
   readonly #description: ClientDescription;
   readonly #opTimeoutMs: number;
+  readonly #effectsWaitMsMax: number;
   /** Submitted ids, or enqueued values that no dequeue has returned. */
   readonly #acknowledged = new Set<unknown>();
   /** Values that a dequeue returned before their enqueue had completed. */
@@ -55,7 +56,8 @@ export class Pipeline {
   /** Each of them may have taken a value. */
   #unknownDequeues = 0;
 
-  constructor(description: ClientDescription, opTimeoutMs = READ_TIMEOUT_MS) {
+  constructor(description: ClientDescription, opTimeoutMs = READ_TIMEOUT_MS, effectsWaitS = Infinity) {
+    this.#effectsWaitMsMax = 1000 * effectsWaitS;
     this.#description = description;
     this.#opTimeoutMs = opTimeoutMs;
   }
@@ -71,7 +73,7 @@ export class Pipeline {
 
   async #effects(link: Link, op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
     const settleMs = durationMs(this.#description.settle, DEFAULTS_S.settle);
-    const patienceMs = patienceMsOf(this.#description);
+    const patienceMs = Math.min(patienceMsOf(this.#description), Math.max(settleMs, this.#effectsWaitMsMax));
     const endMs = nowMs() + patienceMs + BACKLOG_MS_MAX;
     let fewest = { missing: Infinity, sinceMs: nowMs() };
     const timeoutMs = Math.max(this.#opTimeoutMs, READ_TIMEOUT_MS);

@@ -45,7 +45,7 @@ export class Session implements ClientSession {
 
   constructor(mapping: Mapping, options: SessionOptions) {
     this.mapping = mapping;
-    this.pipeline = new Pipeline(mapping.description, options.opTimeoutMs);
+    this.pipeline = new Pipeline(mapping.description, options.opTimeoutMs, options.effectsWaitS);
     this.#secrets = new Secrets(mapping.description);
     this.keys = Array.from({ length: options.keyCount || FIXED_KEYS }, (_, key) => key);
     this.resources = mapping.workload === 'resources' ? new ResourceSession(this, options) : undefined;

@@ -49,6 +49,14 @@ export type VariantOutcome =
   /** It could not run, or failed in a way that may hide the failure in question. */
   | { readonly kind: 'masked'; readonly reason: string };
 
+/** What a failing run of servers says about the origin of its anomaly. The indices are those of the plan. */
+export interface Leads {
+  /** Sets of client operations and faults that may be enough for the failure, the narrowest first. */
+  readonly slices: readonly (readonly number[])[];
+  /** Set for an outage: its period, and a few of its requests that may be enough to prove it. */
+  readonly outage?: { readonly fromNs: number; readonly untilNs: number; readonly probes: readonly number[] };
+}
+
 /** The result of running a reproduction. */
 export interface Trial {
   /** It failed in the expected way. */
@@ -64,6 +72,11 @@ export interface Trial {
     /** The step faults that took effect, but never while an operation of the anomaly was in flight. */
     readonly unrelated: readonly number[];
   };
+  readonly leads?: Leads;
+  /** Set if the anomaly is the exit of a node. */
+  readonly exit?: { readonly node?: string; readonly message: string };
+  /** The simulated time that the run took. */
+  readonly durationNs?: number;
   /** Empty if it could not be run. */
   readonly traceHash: string;
   /** See `RunOutcome.nativeFiles`. The log of trials omits it. */

@@ -120,6 +120,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly file?: string;
   /** Re-seeding points: the branches of a guided soak, and those of `shrink` and `explain`. */
   readonly forks?: readonly Fork[];
+  /** Limits the `wait` of a described client for missing effects; set only while a run is being shrunk. */
+  readonly effectsWaitS?: number;
   /** Counterfactual overrides; set only by `explain`. */
   readonly whatIf?: WhatIf;
 }

@@ -45,6 +45,8 @@ export interface ClusterSpec {
   readonly resources?: LearnedResources | undefined;
   /** How long a client waits for a response. */
   readonly opTimeoutMs?: number;
+  /** See `Scenario.effectsWaitS`. */
+  readonly effectsWaitS?: number | undefined;
   /** Real runs: the user's limit on the start of a node, which replaces all others. */
   readonly startTimeoutS?: number | undefined;
   /** The nodes of `Scenario.nativeFallbacks`. */

@@ -21,8 +21,9 @@ import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
-import { isOnKernel, type ObservedReplay, observe } from './explain/observed-replay.ts';
+import { isOnKernel, type ObservedReplay, observe, withMask } from './explain/observed-replay.ts';
 import { explainUnshrunk } from './explain/original-run.ts';
+import type { ReplayRecord } from './explain/record-replay.ts';
 import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
 import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
@@ -32,7 +33,7 @@ import { cutoffOf, reportReserveMs, TimeBudget } from './time-budget.ts';
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
 const SHARES = { shrinking: 0.75, recording: 0.7, strictDisk: 0.3, baseline: 0.2, counterfactuals: 0.5 };
 /**
- * Loading a simulator into this process cannot be cut short. With less time left, the explanation that an
+ * Analyzing a recording in this process cannot be cut short. With less time left, the explanation that an
  * earlier command has stored stays.
  */
 const RECORDING_MS_MIN = 3000;
@@ -58,6 +59,7 @@ export interface ExplainRequest extends ShrinkRequest {
 }
 
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
+  let original: ReplayRecord | undefined;
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     const isExplained = request.stored.cause !== undefined && request.anomaly === undefined;
     if (isExplained && shrinking.cutoff === 'budget' && session.budget.leftMs < RECORDING_MS_MIN) return null;
@@ -66,9 +68,12 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     const signal = session.budget.part(SHARES.recording).signalWithGrace();
     if (signal.aborted) return null;
     const leftMs = session.budget.leftMs;
-    const replay = await observe(shrinking.smallest, context.catalog, { hasActions: true, signal });
-    const timed = { ...replay, tookMs: leftMs - session.budget.leftMs };
-    return signal.aborted ? null : new Investigation(request, session, timed, context);
+    const record = await session.pool.record(shrinking.smallest, signal);
+    if (record === null) return null;
+    const tookMs = leftMs - session.budget.leftMs;
+    const replay = await withMask(record, shrinking.smallest, context.catalog);
+    original ??= await recordOriginal(session, signal);
+    return new Investigation(request, session, { ...replay, tookMs, original }, context);
   };
   let early: ExplainedShrunk | undefined;
   const onInterim = async (shrinking: Shrinking, session: ShrinkSession): Promise<void> => {
@@ -84,6 +89,20 @@ export async function explain(request: ExplainRequest, context: Context): Promis
   const known = { ...(early ?? (await explainUnshrunk(request, context))), cutoff: cutoffOf(context) };
   request.onConclusion?.(known, false);
   return known;
+}
+
+/** Records the original run, as far as its anomaly needs. Undefined if the signal comes first. */
+async function recordOriginal(
+  session: ShrinkSession,
+  signal: AbortSignal,
+): Promise<ReplayRecord | undefined> {
+  if (!session.isOfServer) return undefined;
+  session.tracker.phase('recording the original run');
+  for (const prefix of session.prefixes) {
+    const record = await session.pool.record(prefix, signal);
+    if (record?.anomaly !== undefined) return record;
+  }
+  return undefined;
 }
 
 /** The steps that follow shrinking. */
@@ -147,8 +166,8 @@ class Investigation {
   }
 
   /**
-   * Estimates the time until the experiments have a finding. The recording started cold and traced every
-   * action, so it gives only an upper bound. If that bound exceeds their share, a worker's replay is timed.
+   * Estimates the time until the experiments have a finding. The recording traced every action,
+   * so it gives only an upper bound. If that bound exceeds their share, a worker's replay is timed.
    */
   async #firstFindingMs({ smallest }: Shrinking, budget: TimeBudget): Promise<number> {
     const rounds = (ESTIMATE_MARGIN * FIRST_FINDING_REPLAYS) / this.#request.jobs;

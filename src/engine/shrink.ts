@@ -13,7 +13,9 @@ import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { firstCandidates } from '../rca/first-candidates.ts';
 import { outlastedNs } from '../rca/recovery-period.ts';
+import { deriveShortWaits, hasShortWaits, longestRecoveryNs } from '../rca/short-waits.ts';
 import { shrink } from '../rca/shrink.ts';
+import { isSameExit } from '../rca/trials.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { noteFallbacks } from '../run/native-fallback.ts';
 import { earliestProof } from '../run/trial.ts';
@@ -41,10 +43,12 @@ import { planOfStored } from './stored-run.ts';
 import { cutoffOf, TimeBudget } from './time-budget.ts';
 
 /**
- * A caller that keeps a share of the budget records the shrunk run in its own process. Like the first trial,
- * that starts cold, so shrinking leaves a multiple of that trial's time.
+ * A caller that keeps a share of the budget records the shrunk run afterwards, so shrinking leaves a multiple
+ * of the time of a first trial.
  */
 const RECORDING_RESERVE = { factor: 2.5, shareMax: 0.7 };
+/** Trials with short waits get this share of the search, so that their result can still be confirmed. */
+const SHORT_WAITS_SHARE = 0.8;
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
@@ -99,20 +103,28 @@ export async function withShrunk<T>(
   const signal = budget.part(share).signal();
   const pool = new TrialPool({ jobs, launcher, signal, log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
-  const session = { pool, budget, tracker, isOfServer, nemeses };
   const startMs = performance.now();
   try {
     // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.
-    const proof = earliestProof(original.failure, stored.result!.results, stored.history);
+    const { results, faults } = stored.result!;
+    const proof = earliestProof(original, { results, faults, history: stored.history }, isOfServer);
     const leftMs = budget.leftMs;
+    const observedNs = longestRecoveryNs(stored.history, faults);
+    const waits = await deriveShortWaits(original, proof, observedNs, (run) => pool.replay(run, signal));
+    const { slices, prefixes } = firstCandidates(original, proof, pairs, waits);
+    const session = { pool, budget, tracker, isOfServer, nemeses, prefixes };
     const first = await pool.begin(
-      firstCandidates(original, proof, stored.result!.fingerprint !== undefined, pairs),
+      [...slices, ...prefixes],
+      ({ fails, exit }) => fails && isSameExit(exit, proof.exit, plugins.hasFixedNodes),
     );
-    if (share < 1) {
-      const { factor, shareMax } = RECORDING_RESERVE;
-      const reserveMs = Math.min(factor * (leftMs - budget.leftMs), shareMax * budget.leftMs);
-      pool.continueUntil(AbortSignal.any([signal, budget.less(reserveMs).signal()]));
-    }
+    const { factor, shareMax } = RECORDING_RESERVE;
+    const trialMs = (leftMs - budget.leftMs) / Math.max(1, pool.runs);
+    const reserveMs = share < 1 ? Math.min(factor * trialMs, shareMax * budget.leftMs) : 0;
+    const search = budget.less(Math.max(reserveMs, (1 - share) * leftMs));
+    const isHurried = first !== null && hasShortWaits(first.reproduction, original);
+    pool.continueUntil(search.part(isHurried ? SHORT_WAITS_SHARE : 1).signal());
+    // The checker of an outage waits for the recovery period by itself.
+    const mayRecover = proof.leads?.outage === undefined && (await mayBeLate(original, catalog));
     const trial = first?.trial ?? null;
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
     if (first?.trial.fails) onSmaller(first.reproduction);
@@ -141,10 +153,12 @@ export async function withShrunk<T>(
     const input = {
       reproduction: original,
       start: first?.reproduction,
+      restarts: prefixes.filter((run) => !hasShortWaits(run, original)),
+      onFullWaits: () => pool.continueUntil(search.signal()),
       firstViolation: violation,
       ...plugins,
       areReplaysSlow,
-      recoveryNs: (await mayBeLate(original, catalog)) ? outlastedNs(original, proof.provenNs) : 0,
+      recoveryNs: mayRecover ? outlastedNs(original, proof.provenNs) : 0,
       onSmaller,
       async onStep(best: Reproduction): Promise<void> {
         if (interim.isDueAfterStep(stateOf(best))) await report(best);

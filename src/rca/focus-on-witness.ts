@@ -49,7 +49,9 @@ export function* focusedOnWitness(
   const finalReads: Period = [1e6 * loadMsOf(run.scenario), endNs];
   for (const marginS of MARGINS_S) {
     const kept = times.map((ns): Period => [ns - 1e9 * marginS, ns + 1e9 * marginS]);
-    const cuts = gapsBetween(finalReads[0] < endNs ? [...kept, finalReads] : kept);
+    const gaps = gapsBetween(finalReads[0] < endNs ? [...kept, finalReads] : kept);
+    // A final read may wait beyond the end of the plan.
+    const cuts = gaps.filter(([fromNs]) => fromNs < endNs);
     const savedNs = cuts.reduce((sum, [fromNs, untilNs]) => sum + untilNs - fromNs, 0);
     if (savedNs < SAVING_MIN * endNs) return;
     yield cuts.reduceRight((shorter, cut) => withoutPeriodAndFaults(shorter, cut, pairs), run);

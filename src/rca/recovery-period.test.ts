@@ -74,7 +74,9 @@ it('does not shrink a lost effect to one that is merely late', async () => {
   ]);
 });
 
-it('begins a slow search with the witness alone, and replays the original last', () => {
-  const candidates = firstCandidates(ORIGINAL, { witness: [0, 7], provenNs: 140e9 }, true, []);
-  expect(candidates.map(({ plan }) => plan.endNs / 1e9)).toEqual([8, 8, 12, 140]);
+it('begins with a slice of the run, and replays the original last', () => {
+  const proof = { witness: [0, 7], provenNs: 140e9, leads: { slices: [[0, 1, 7]] } };
+  const { slices, prefixes } = firstCandidates(ORIGINAL, proof, PAIRS);
+  expect(slices.map(timesOf)).toEqual([[1, 2, 3, 5]]);
+  expect(prefixes.map(({ plan }) => plan.endNs / 1e9)).toEqual([8, 12, 140]);
 });

@@ -5,14 +5,12 @@
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { withoutPeriod } from './shorten-pauses.ts';
-import type { Failing, Trials } from './trials.ts';
+import { filteredTrials, type SearchTrials } from './trials.ts';
 
 /** This much of the period stays, so that nodes can restart. */
 const KEPT_NS = 2e9;
 /** A smaller saving is left to the later steps of shrinking. */
 const SAVING_NS_MIN = 15e9;
-
-type FirstFailing = Pick<Trials, 'firstFailing' | 'isOver'>;
 
 /** The end of a plan: its last client operation, and what leads up to that. */
 interface Ending {
@@ -69,28 +67,16 @@ export function withRecovery(run: Reproduction, recoveryNs: number): Reproductio
 export async function isMerelyLate(
   run: Reproduction,
   recoveryNs: number,
-  trials: FirstFailing,
+  trials: SearchTrials,
 ): Promise<boolean> {
   const patient = withRecovery(run, recoveryNs);
   return patient !== run && (await trials.firstFailing([patient])) === null && !trials.isOver;
 }
 
 /** Trials in which a candidate fails only if it also does with the recovery period. */
-export function patientTrials(trials: FirstFailing, recoveryNs: number): FirstFailing {
-  return {
-    get isOver() {
-      return trials.isOver;
-    },
-    async firstFailing(candidates): Promise<Failing | null> {
-      const all = [...candidates];
-      for (let from = 0; ; ) {
-        const found = await trials.firstFailing(all.slice(from));
-        if (found === null) return null;
-        const index = from + found.index;
-        if (!(await isMerelyLate(found.reproduction, recoveryNs, trials)))
-          return trials.isOver ? null : { ...found, index };
-        from = index + 1;
-      }
-    },
-  };
+export function patientTrials(trials: SearchTrials, recoveryNs: number): SearchTrials {
+  return filteredTrials(
+    trials,
+    async ({ reproduction }) => !(await isMerelyLate(reproduction, recoveryNs, trials)) && !trials.isOver,
+  );
 }

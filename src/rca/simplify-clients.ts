@@ -12,6 +12,18 @@ export function* simplified(best: Reproduction, simplifier: Simplifier): Generat
   }
 }
 
+/** Applies the first proposal of each simplifier, with and then without the first threads. */
+export function simplifiedAtOnce(best: Reproduction, simplifiers: readonly Simplifier[]): Reproduction[] {
+  const applied = (run: Reproduction, simplifier: Simplifier): Reproduction => {
+    const [simpler = run] = simplified(run, simplifier);
+    return simpler;
+  };
+  const values = simplifiers.reduce(applied, best);
+  const threads = applied(values, firstThreads);
+  const [clients = threads] = fewerClients(threads);
+  return [clients, values].filter((run) => run !== best);
+}
+
 /** Drops unused trailing threads. */
 export function* fewerClients(best: Reproduction): Generator<Reproduction> {
   const concurrency = 1 + Math.max(0, ...best.plan.ops.map(({ thread }) => thread));

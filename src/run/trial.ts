@@ -1,45 +1,55 @@
 /** Runs a reproduction, and reports whether it fails in the same way. */
 import type { Catalog } from '../catalog.ts';
 import { FaultlineError } from '../core/errors.ts';
-import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
+import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
-import { run } from '../run.ts';
+import { type RunOutcome, run } from '../run.ts';
+import { findLeads } from './trial-leads.ts';
 import { stepFaultsField } from './trial-step-faults.ts';
 
 const NOT_RUN: Trial = { fails: false, provenNs: 0, witness: [], traceHash: '' };
 
 /** An invalid candidate, such as a fault without a victim, counts as passing. */
-export async function tryOut(reproduction: Reproduction, catalog: Catalog): Promise<Trial> {
+export async function tryOut(
+  reproduction: Reproduction,
+  catalog: Catalog,
+  signal?: AbortSignal,
+): Promise<Trial> {
   try {
-    return await trialOf(reproduction, catalog);
+    return await trialOf(reproduction, catalog, signal);
   } catch (thrown) {
     if (thrown instanceof FaultlineError && thrown.code !== 'internal') return NOT_RUN;
     throw thrown;
   }
 }
 
-async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<Trial> {
+async function trialOf(reproduction: Reproduction, catalog: Catalog, signal?: AbortSignal): Promise<Trial> {
+  const { scenario, plan, failure } = reproduction;
   const workload = await catalog.workload(scenario);
   if (workload.isFair?.(plan.ops, scenario.nodes, scenario.recoveryS) === false) return NOT_RUN;
-  const { results, history, faults, trace, nativeFiles } = await run({
+  const { results, history, faults, trace, nativeFiles, evidence, durationMs } = await run({
     scenario,
     plan,
     catalog,
     soughtChecker: failure.checker,
+    ...(signal && { signal }),
   });
-  const ran = { traceHash: trace!.hash, ...(nativeFiles && { nativeFiles }) };
-  return { ...earliestProof(failure, results, history, faults), ...ran };
+  const ran = {
+    traceHash: trace!.hash,
+    durationNs: Math.round(1e6 * durationMs),
+    ...(nativeFiles && { nativeFiles }),
+  };
+  return { ...earliestProof(reproduction, { results, history, faults }, evidence.isExternal), ...ran };
 }
 
 /** Describes the anomaly of this kind that is proven first, which needs the least of the run. */
 export function earliestProof(
-  failure: Failure,
-  results: readonly CheckResult[],
-  history: History,
-  faults: readonly FaultRecord[] = [],
-): Pick<Trial, 'fails' | 'provenNs' | 'witness' | 'stepFaults'> {
+  { scenario, plan, failure }: Reproduction,
+  { results, history, faults }: Pick<RunOutcome, 'results' | 'history' | 'faults'>,
+  isOfServers: boolean,
+): Omit<Trial, 'traceHash'> {
   const anomaly = anomaliesLike(failure, results).toSorted(
     (a, b) => provenNs(history, a) - provenNs(history, b),
   )[0];
@@ -49,7 +59,15 @@ export function earliestProof(
     provenNs: provenNs(history, anomaly),
     witness: planIndicesOf(history, anomaly),
     ...stepFaultsField(history, faults, anomaly, provenNs(history, anomaly)),
+    ...(isOfServers && { leads: findLeads({ scenario, plan, history, faults }, anomaly) }),
+    ...exitField(anomaly),
   };
+}
+
+function exitField(anomaly: Anomaly): Pick<Trial, 'exit'> {
+  if (anomalyTraits(anomaly).symptom !== 'exit') return {};
+  const { node } = (anomaly.detail ?? {}) as { readonly node?: unknown };
+  return { exit: { message: anomaly.message, ...(typeof node === 'string' && { node }) } };
 }
 
 /** The anomalies of the same kind. */

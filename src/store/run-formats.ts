@@ -164,6 +164,7 @@ const scenario = v.object({
   learning: v.optional(v.object({ digest: string, notes: strings })),
   file: v.optional(string),
   forks: v.optional(v.array(v.object({ atNs: number, seed: number, aheadNs: v.optional(number) }))),
+  effectsWaitS: v.optional(number),
   whatIf: v.optional(
     v.object({
       lost: v.optional(numbers),

@@ -48,6 +48,8 @@ export interface SessionOptions {
   /** The number of active keys; 0 if the workload chooses. */
   readonly keyCount?: number | undefined;
   readonly opTimeoutMs?: number | undefined;
+  /** See `Scenario.effectsWaitS`. */
+  readonly effectsWaitS?: number | undefined;
   /** What the check has learned. Default: the resources of the description. */
   readonly resources?: LearnedResources | undefined;
 }

@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
 import { isFault } from '../rca/planned-faults.ts';
+import { hasShortWaits } from '../rca/short-waits.ts';
 import { pValue, SIGNIFICANCE, type Tally } from '../rca/tally.ts';
 import type { Cutoff, Shrinking } from '../views/shrinking.ts';
 import { duration, plural } from './format.ts';
@@ -52,8 +53,11 @@ export function summaryLine(shrinking: Shrinking): string {
     ? ''
     : ` It shows the first violation, ${smallest.failure.type}, because ${type} needs many faults; ` +
       `--anomaly ${type} follows that instead.`;
+  const unconfirmed = hasShortWaits(smallest, original)
+    ? ' It waits less than the original run, so it may show only a delay.'
+    : '';
   const sizes = `${sizeText(sizeOf(smallest, pairs))}, from ${sizeText(sizeOf(original, pairs))}`;
-  return [`Shrunk to ${sizes}: ${proof}.${instead}`, ...strictDiskLines(shrinking)].join(' ');
+  return [`Shrunk to ${sizes}: ${proof}.${instead}${unconfirmed}`, ...strictDiskLines(shrinking)].join(' ');
 }
 
 export function strictDiskLines({ strictDisk }: Shrinking): string[] {

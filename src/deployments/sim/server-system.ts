@@ -350,6 +350,7 @@ export class ServerSystem implements SimSystem {
       keyCount,
       resources,
       opTimeoutMs,
+      effectsWaitS: this.#spec.effectsWaitS,
       readyTimeoutS: this.#spec.startTimeoutS ?? simulatedLimitS(target.readyTimeoutS),
       clock,
       exits: () =>

@@ -1,98 +1,49 @@
 /** Replays a simulated run with everything recorded, and makes its timelines. */
-import { setImmediate } from 'node:timers/promises';
 import type { Catalog } from '../../catalog.ts';
-import type { LogLine } from '../../core/cluster.ts';
 import { NONE } from '../../core/history/history.ts';
-import type { NodeEvent } from '../../core/node-event.ts';
-import type { ProgramAction } from '../../core/program-action.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import { STATE_INVARIANTS } from '../../core/state-invariant.ts';
 import { citedOperations } from '../../core/verdict/cited-operations.ts';
-import { type Anomaly, mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { changed } from '../../rca/change.ts';
 import { evidenceOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { Explanation } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
-import type { RecordedReplay } from '../../rca/recorded-replay.ts';
 import { diagramOfSteps } from '../../rca/steps/diagram.ts';
 import { stepsOf } from '../../rca/steps/steps.ts';
 import { assemble } from '../../run/assemble.ts';
 import { maskOf } from '../../run/mask.ts';
-import { anomaliesLike } from '../../run/trial.ts';
-import { type RunOutcome, run } from '../../run.ts';
 import { passingRunDiagramOf } from '../../text/explain/nearest-passing-run.ts';
 import type { Cause } from '../../views/report.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
 import type { RunSteps } from '../../views/steps.ts';
+import { type RecordOptions, type ReplayRecord, recordReplay } from './record-replay.ts';
 import { sourceLocator } from './source-frames.ts';
 
-export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'results' | 'trace' | 'outages'> {
-  /** Empty unless `observe` was given `hasActions`. */
-  readonly actions: readonly ProgramAction[];
-  /** The anomaly that matches the reproduction's failure; undefined if the run passes. */
-  readonly anomaly: Anomaly | undefined;
+export interface ObservedReplay extends ReplayRecord {
   /** The actions and messages are analyzed as they were, so whatever quotes them must be masked. */
   readonly mask: ReturnType<typeof maskOf>;
+  /** For a shrunk run of servers: the run from which it was shrunk, if there was time to record that. */
+  readonly original?: ReplayRecord | undefined;
 }
 
-/** Replays a run, and records its messages, logs and node events. */
+/** Records a run in this process. */
 export async function observe(
-  { scenario, plan, failure }: Reproduction,
+  reproduction: Reproduction,
   catalog: Catalog,
-  {
-    hasActions = false,
-    signal,
-  }: { readonly hasActions?: boolean; readonly signal?: AbortSignal | undefined } = {},
+  options?: RecordOptions,
 ): Promise<ObservedReplay> {
-  // A replay blocks this process; between two, the progress line and signals get their turn.
-  await setImmediate();
-  const messages: SentMessage[] = [];
-  const lines: LogLine[] = [];
-  const recorder = { dir: '', op() {}, log: (line: LogLine) => lines.push(line) };
-  const onSend = (sent: SentMessage) => messages.push(sent);
-  const events: NodeEvent[] = [];
-  const onNodeEvent = (event: NodeEvent) => events.push(event);
-  const actions: ProgramAction[] = [];
-  const {
-    history,
-    faults,
-    results,
-    trace,
-    outages = [],
-  } = await run({
-    scenario,
-    plan,
-    catalog,
-    recorder,
-    onSend,
-    onNodeEvent,
-    ...(signal && { signal }),
-    ...(hasActions && { onAction: (action: ProgramAction) => actions.push(action) }),
-  });
-  const [anomaly] = anomaliesLike(failure, results);
-  const witness = anomaly?.ops ?? [];
-  // An invariant may report the bug in every run, even one in which clients see nothing wrong.
-  const relevant = results.filter(
-    ({ checker }) => checker !== STATE_INVARIANTS || checker === failure.checker,
-  );
-  const valid = mergeVerdicts(relevant.map((each) => each.valid));
+  return withMask(await recordReplay(reproduction, catalog, options), reproduction, catalog);
+}
+
+/** This also loads the run's modules, whose source maps locate the frames that a worker has recorded. */
+export async function withMask(
+  record: ReplayRecord,
+  { scenario }: Reproduction,
+  catalog: Catalog,
+): Promise<ObservedReplay> {
   const { target, workload } = await assemble(scenario, catalog);
-  return {
-    mask: maskOf(target.plugin, workload.name),
-    messages,
-    lines,
-    events,
-    history,
-    faults,
-    witness,
-    valid,
-    results,
-    trace,
-    outages,
-    actions,
-    anomaly,
-  };
+  return { ...record, mask: maskOf(target.plugin, workload.name) };
 }
 
 /** Programs on `Env` and Maelstrom nodes exchange messages without the kernel. */

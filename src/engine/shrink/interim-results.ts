@@ -1,5 +1,5 @@
 /** Decides when a slow search reports its smallest run so far, so that the user need not wait for its end. */
-import { LARGE_RUN_OPS } from '../../rca/shrink.ts';
+import { LARGE_RUN_OPS } from '../../rca/shrinker.ts';
 
 /** A search that has taken this long is slow. */
 const SLOW_SEARCH_MS = 30_000;

@@ -1,6 +1,7 @@
 /** The workers, the budget and the progress line of a shrink, and the measurements that may follow it. */
 import path from 'node:path';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { Reproduction } from '../../core/reproduction.ts';
 import { strictDiskNeed } from '../../rca/strict-disk.ts';
 import type { Variant } from '../../rca/variants.ts';
 import { mayCutPower } from '../../run/adaptive/kinds.ts';
@@ -24,6 +25,8 @@ export interface ShrinkSession {
   readonly isOfServer: boolean;
   /** The nemeses of the original run. */
   readonly nemeses: readonly Nemesis[];
+  /** See `FirstCandidates.prefixes`. */
+  readonly prefixes: readonly Reproduction[];
 }
 
 /** Measures `strictDisk` for servers that lose power, and for native programs, which have a fingerprint. */

@@ -6,10 +6,12 @@ import { fileURLToPath } from 'node:url';
 import type { Reproduction, Trial } from '../../core/reproduction.ts';
 import type { Failing, Trials } from '../../rca/trials.ts';
 import { TrialLog } from '../../store/trial-log.ts';
+import type { ReplayRecord } from '../explain/record-replay.ts';
 import type { Measurement } from '../fix/baseline.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { WorkerLauncher } from '../pool/launcher.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
+import { decodeReplay } from './replay-transfer.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const MODULE = fileURLToPath(new URL(`./trial-worker${EXTENSION}`, import.meta.url));
@@ -30,6 +32,11 @@ export interface TrialJob {
 /** Asks a worker for the baseline of a shrunk run. */
 export interface BaselineJob {
   readonly shrunk: Reproduction;
+}
+
+/** Asks a worker to record a run with its actions. */
+export interface RecordingJob {
+  readonly recorded: Reproduction;
 }
 
 export interface TrialPoolOptions {
@@ -70,10 +77,13 @@ export class TrialPool implements Trials {
   }
 
   /**
-   * Replays the candidates one at a time until one fails, and returns the last that it replayed; null if the
-   * time is up. That trace hash identifies the code, and so decides whether the cache is valid.
+   * Replays the candidates one at a time until one is sought, and returns the last that it replayed; null if
+   * the time is up. That trace hash identifies the code, and so decides whether the cache is valid.
    */
-  async begin(candidates: readonly Reproduction[]): Promise<Omit<Failing, 'index'> | null> {
+  async begin(
+    candidates: readonly Reproduction[],
+    isSought: (trial: Trial) => boolean,
+  ): Promise<Omit<Failing, 'index'> | null> {
     const done: (TrialJob & { readonly trial: Trial })[] = [];
     for (const job of candidates.map(jobOf)) {
       await this.#pool.run({
@@ -82,7 +92,7 @@ export class TrialPool implements Trials {
         inOrder: (trial) => done.push({ ...job, trial }) > 0,
       });
       if (this.isOver) return null;
-      if (done.at(-1)!.trial.fails) break;
+      if (isSought(done.at(-1)!.trial)) break;
     }
     const last = done.at(-1)!;
     this.#log = new TrialLog(this.#options.log, last.trial.traceHash);
@@ -96,10 +106,13 @@ export class TrialPool implements Trials {
     const known: Failing[] = [];
     const found: Failing[] = [];
     let passed = 0;
+    const signal = this.#signal;
     await this.#pool.run({
       jobs: rampedUp(this.#unknown(candidates, known), () => passed),
-      signal: this.#signal,
-      onResult: (trial, job) => void this.#remember(job, trial),
+      signal,
+      // The recording that follows needs the worker. A trial that was cancelled for it proves nothing.
+      deadline: signal,
+      onResult: (trial, job) => void (signal.aborted || this.#remember(job, trial)),
       inOrder: (trial, job) => {
         if (trial.fails) found.push({ trial, ...job });
         else if (++passed === SERIAL_REPLAYS_MAX) this.#pool.growTo(this.#options.jobs);
@@ -130,31 +143,34 @@ export class TrialPool implements Trials {
     return trials.slice(0, missing === -1 ? trials.length : missing).map((trial) => trial!);
   }
 
-  /** Replays a run even if its trial is cached, so that the caller can time a replay. */
-  async replay(reproduction: Reproduction, signal: AbortSignal): Promise<void> {
-    await this.#pool.run({ jobs: [jobOf(reproduction, 0)], signal, inOrder: () => true });
+  /** Replays a run without the cache of trials. Null if the signal comes first. */
+  replay(reproduction: Reproduction, signal: AbortSignal): Promise<Trial | null> {
+    return this.#runOne(jobOf(reproduction, 0), signal, signal);
+  }
+
+  /** Records a run in a worker, because it is warm. Null if the signal comes first. */
+  async record(recorded: Reproduction, signal: AbortSignal): Promise<ReplayRecord | null> {
+    const text = await this.#runOne<string>({ recorded }, signal, signal);
+    return text === null ? null : decodeReplay(text);
   }
 
   /**
    * Runs variants in a worker, because it is warm. At the deadline the worker returns what it has measured;
    * at the signal, it is no longer waited for.
    */
-  async measure(
-    shrunk: Reproduction,
+  measure(shrunk: Reproduction, deadline: AbortSignal, signal: AbortSignal): Promise<Measurement | null> {
+    return this.#runOne({ shrunk }, deadline, signal);
+  }
+
+  async #runOne<Result>(
+    job: TrialJob | BaselineJob | RecordingJob,
     deadline: AbortSignal,
     signal: AbortSignal,
-  ): Promise<Measurement | null> {
-    let measurement: Measurement | null = null;
-    await (this.#pool as unknown as WorkerPool<BaselineJob, Measurement | null>).run({
-      jobs: [{ shrunk }],
-      deadline,
-      signal,
-      inOrder(result) {
-        measurement = result;
-        return true;
-      },
-    });
-    return measurement;
+  ): Promise<Result | null> {
+    const results: Result[] = [];
+    const pool = this.#pool as unknown as WorkerPool<typeof job, Result>;
+    await pool.run({ jobs: [job], deadline, signal, inOrder: (result) => results.push(result) > 0 });
+    return results[0] ?? null;
   }
 
   close(): void {

@@ -2,14 +2,19 @@
 import { Catalog } from '../../catalog.ts';
 import type { Trial } from '../../core/reproduction.ts';
 import { tryOut } from '../../run/trial.ts';
+import { recordReplay } from '../explain/record-replay.ts';
 import { type Measurement, measureBaseline } from '../fix/baseline.ts';
 import type { JobHandler } from '../pool/worker.ts';
-import type { BaselineJob, TrialJob } from './trial-pool.ts';
+import { encodeReplay } from './replay-transfer.ts';
+import type { BaselineJob, RecordingJob, TrialJob } from './trial-pool.ts';
 
-export function createHandler(): JobHandler<TrialJob | BaselineJob, Trial | Measurement | null> {
+type Job = TrialJob | BaselineJob | RecordingJob;
+
+export function createHandler(): JobHandler<Job, Trial | Measurement | string | null> {
   const catalog = new Catalog();
-  return async (job, signal) =>
-    'shrunk' in job
-      ? measureBaseline(job.shrunk, { catalog, signal }, { isQuick: true })
-      : tryOut(job.reproduction, catalog);
+  return async (job, signal) => {
+    if ('shrunk' in job) return measureBaseline(job.shrunk, { catalog, signal }, { isQuick: true });
+    if ('reproduction' in job) return tryOut(job.reproduction, catalog, signal);
+    return encodeReplay(await recordReplay(job.recorded, catalog, { hasActions: true, signal }));
+  };
 }
