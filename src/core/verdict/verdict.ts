@@ -45,6 +45,21 @@ export interface TimeSpan {
   readonly untilNs: number;
 }
 
+/** A write that took effect another number of times than its outcome allows. */
+export interface MisappliedWrite {
+  /** History index of the invocation. */
+  readonly op: number;
+  /** `lost`: the read lacks it, though a later read may have it. `despite-failure`: it failed, yet counts. */
+  readonly effect: 'lost' | 'repeated' | 'despite-failure';
+}
+
+/** The writes that account for a wrong total. */
+export interface Misapplied {
+  /** `exact`: all of `writes` are the only simplest explanation. `one-of`: any one of them suffices. */
+  readonly certainty: 'exact' | 'one-of';
+  readonly writes: readonly MisappliedWrite[];
+}
+
 /** A violation with a witness that a person can verify by hand. */
 export interface Anomaly extends AnomalyTraits {
   /** Its standard name, such as `nonlinearizable`, `lost-update` or `unavailable`. */
@@ -57,6 +72,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly ops: readonly number[];
   /** Invocations outside the witness that were reported as failed, but whose effect would explain it. */
   readonly failedOps?: readonly number[];
+  /** For a wrong total: the writes that account for it. Omitted if the history does not identify any. */
+  readonly misapplied?: Misapplied;
   /** The nodes that served `ops`, where known. Added by faultline; a checker need not set it. */
   readonly servedBy?: readonly ServedOp[];
   /** The requests of `ops` and `failedOps`, where known. Added by faultline; a checker need not set it. */
