@@ -43,7 +43,7 @@ export function explain(input: ExplainInput): Anomaly {
     type: 'nonlinearizable',
     message: key === undefined ? sentence : `key ${key}: ${sentence}`,
     steps: explainer.steps(shape),
-    ops: listedOps(witness, shape),
+    ops: listedOps(witness, shape, explainer.completedContext(shape)),
     ...(failed && { failedOps: [failed.index] }),
     ...(key === undefined ? {} : { key }),
     detail: explainer.detail(shape),
@@ -51,10 +51,12 @@ export function explain(input: ExplainInput): Anomaly {
 }
 
 /** The last operations of a large witness, including the one that cannot be linearized. */
-function listedOps({ calls, last }: Witness, shape: Shape): number[] {
+function listedOps({ calls, last }: Witness, shape: Shape, context: readonly Call[]): number[] {
   // The proof holds without their results, but one of them may be the faulty operation.
   const completed = unableIn(shape).filter(({ ret }) => ret < last.ret);
-  const others = new Set([...completed, ...calls].map(({ call }) => call).filter((op) => op !== last.call));
+  const others = new Set(
+    [...context, ...completed, ...calls].map(({ call }) => call).filter((op) => op !== last.call),
+  );
   return [...[...others].slice(1 - LISTED_MAX), last.call].sort((a, b) => a - b);
 }
 
@@ -87,7 +89,8 @@ class Explainer {
     this.#input = input;
     this.#semantics = input.part.semantics;
     this.#witness = witness;
-    const indices = witness.calls.flatMap(({ call, ret }) => [call, ret]);
+    const dated = witness.isRealOrder ? [...witness.calls, ...this.#namedOrder()] : witness.calls;
+    const indices = dated.flatMap(({ call, ret }) => (ret === NEVER ? [call] : [call, ret]));
     this.#clock = clockFor(indices.map((index) => history.timeNsAt(index)));
   }
 
@@ -263,13 +266,37 @@ class Explainer {
     return `${this.#claim()}, which is impossible in any order with ${listed([...more, ...distinct])}${before}`;
   }
 
+  /** The end of the order, which the steps name call by call. */
+  #namedOrder(): readonly Call[] {
+    const { order, isRealOrder } = this.#witness;
+    return isRealOrder && order.length <= CALLS_LISTED_MAX ? order : order.slice(-2 * NAMED_MAX);
+  }
+
+  /** The calls that the contradiction does not need, but from which the named state follows. */
+  #context(shape: Shape): Call[] {
+    const { calls, isRealOrder } = this.#witness;
+    if (!isRealOrder || shape.kind !== 'contradiction') return [];
+    return this.#namedOrder().filter(({ call }) => !calls.some((each) => each.call === call));
+  }
+
+  /** A witness ends with its impossible response, so a call that was then in flight is only in the steps. */
+  completedContext(shape: Shape): Call[] {
+    return this.#context(shape).filter(({ call }) => {
+      const completion = this.#input.history.pairOf(call);
+      return call < completion && completion < this.#witness.last.ret;
+    });
+  }
+
   steps(shape: Shape): string[] {
     const { calls, minimal, since } = this.#witness;
     const { history } = this.#input;
     const described = calls.slice(-CALLS_LISTED_MAX);
-    const steps = described.map(
-      (call) => `${this.#whose(call)} began at ${this.#began(call)} and completed at ${this.#ended(call)}.`,
-    );
+    const steps = [...this.#context(shape), ...described]
+      .sort((a, b) => a.call - b.call)
+      .map((call) => {
+        const end = call.ret === NEVER ? 'may have taken effect' : `completed at ${this.#ended(call)}`;
+        return `${this.#whose(call)} began at ${this.#began(call)} and ${end}.`;
+      });
     if (described.length < calls.length) {
       steps.unshift(`${counted(calls.length - described.length, 'earlier operation')} had completed before.`);
     }
@@ -367,9 +394,13 @@ class Explainer {
   }
 
   #furthest(): string[] {
-    const { order, state } = this.#witness;
-    const names = order.slice(-2 * NAMED_MAX).map((call) => this.#whose(call));
-    if (names.length < order.length) names.unshift(counted(order.length - names.length, 'earlier operation'));
+    const { order, from, state } = this.#witness;
+    const names = this.#namedOrder().map((call) => this.#whose(call));
+    const earlier = order.slice(0, order.length - names.length);
+    if (earlier.length > 0) {
+      const reached = earlier.reduce((before, { cls }) => this.#semantics.step(before, cls), from);
+      names.unshift(`${counted(earlier.length, 'earlier operation')} (leaving ${this.#state(reached)})`);
+    }
     const here = this.#state(state);
     const impossible = `${this.#whose(this.#witness.last)} is not possible`;
     if (this.#witness.since !== undefined && order.length === 0) {
@@ -384,10 +415,10 @@ class Explainer {
 
   /** Says so if the state after the order lacks completed updates, which a reader finds in the history. */
   #leftOut(shape: Shape): string[] {
-    const { order, last, since } = this.#witness;
+    const { order, last, since, isRealOrder } = this.#witness;
     const semantics = this.#semantics;
     const isOverwritten = order.some(({ cls }) => semantics.overwrites(cls));
-    if (shape.kind !== 'contradiction' || since !== undefined || isOverwritten) return [];
+    if (shape.kind !== 'contradiction' || since !== undefined || isOverwritten || isRealOrder) return [];
     const applied = new Set(order.map(({ call }) => call));
     const skipped = this.#input.part.calls.filter(
       ({ call, ret, cls }) => ret < last.call && !semantics.isPure(cls) && !applied.has(call),
@@ -424,6 +455,7 @@ class Explainer {
     const unable = unableIn(shape)
       .slice(-LISTED_MAX)
       .map(({ call }) => call);
+    const context = this.completedContext(shape).map(({ call }) => call);
     const ruledOut = shape.kind === 'returned' ? shape.unable.length + shape.setters.length : 0;
     return {
       model: this.#semantics.model.name,
@@ -438,6 +470,8 @@ class Explainer {
       ...(ruledOut > 0 && { ruledOut }),
       /** Calls that would set that state in time, but cannot have found the one that they need. */
       ...(unable.length > 0 && { unable }),
+      /** Operations of the witness that only show how the state came about. */
+      ...(context.length > 0 && { context }),
       minimal,
       /** Number of operations in the witness; a large witness is not listed in full. */
       size: calls.length,

@@ -91,6 +91,22 @@ describe('the state that a witness names', () => {
     );
   });
 
+  it('is followed by the call that skipped a total, in whichever order the responses arrive', () => {
+    const arrivals = fc.shuffledSubarray([10, 11, 12, 13, 14], { minLength: 5 });
+    fc.assert(
+      fc.property(arrivals, fc.integer({ min: 1, max: 5 }), (ends, skipped) => {
+        const totals = [1, 2, 3, 4, 5, 6].filter((total) => total !== skipped);
+        const history = historyOf(
+          totals.map((output, i) => ({ process: i, f: 'increment', output, fromMs: i, toMs: ends[i]! })),
+        );
+        const [anomaly] = linearizable({ model: counter }).check(history, contextOf()).anomalies;
+        expect(anomaly!.message).toContain(`added 1 and got ${skipped + 1} `);
+        expect(checkWitness(counter, history).mismatch).toBeUndefined();
+      }),
+      { numRuns: scaled(50, 1000), seed: 1 },
+    );
+  });
+
   it("includes the create of a record in a user's model", () => {
     const step = (state: unknown, { f, value, output }: ModelOp): unknown => {
       if (f === 'read') return JSON.stringify(state) === JSON.stringify(output) ? state : undefined;

@@ -10,7 +10,7 @@ import { search } from './engine.ts';
 import { checkFast } from './fast/index.ts';
 import { problemOf } from './problem.ts';
 import type { Outcome } from './search-result.ts';
-import type { Semantics } from './semantics.ts';
+import { ILLEGAL, type Semantics } from './semantics.ts';
 import { refute, searchFromAny, WINDOW_SIZES, type Window } from './window.ts';
 
 /** Parts with more calls than this are examined through windows. */
@@ -29,6 +29,11 @@ export interface Witness {
   readonly order: readonly Call[];
   readonly from: number;
   readonly state: number;
+  /**
+   * Set if states accumulate, and `order` passes through states that the whole history allows. A reader then
+   * needs the calls of `order` to arrive at `state`, though the contradiction holds without them.
+   */
+  readonly isRealOrder?: boolean;
   /** History index from which the calls are contradictory in any state; defaults to the start. */
   readonly since?: number;
   /** Some of `calls`. The writes to their keys that completed before they began are not optional. */
@@ -80,25 +85,45 @@ export function witnessOf(options: WitnessOptions): Witness {
     shrinking.giveUp(removable(true), () => undefined);
     shrinking.giveUp(removable(false), optional);
   }
-  const kept = new Set(shrinking.calls.map(({ call }) => call));
+  const needed = new Set(shrinking.calls.filter(isMandatory).map(({ call }) => call));
   // Without declared effects, a state may depend on every earlier mutator. An order of the weakened calls
   // could then skip a create, and name a state that the object never had.
   const isCumulative = !options.fast && window.calls.some(({ cls }) => !semantics.hasEffect(cls));
-  const { order, from } =
-    isCumulative && realOrder !== undefined
-      ? { order: realOrder.filter(({ call }) => kept.has(call)), from: semantics.init }
-      : longestOrder({ ...window, calls: shrinking.calls }, options);
+  const isRealOrder = isCumulative && realOrder !== undefined;
+  const { order, from } = isRealOrder
+    ? { order: essentialOrder(semantics, realOrder, needed), from: semantics.init }
+    : longestOrder({ ...window, calls: shrinking.calls }, options);
   return {
     calls: shrinking.calls.filter(isMandatory),
     optional: shrinking.calls.filter((call) => !isMandatory(call)),
     last,
     minimal: trials.minimal,
     order,
+    isRealOrder,
     from,
     state: order.reduce((state, { cls }) => semantics.step(state, cls), from),
     ...(window.since === undefined ? {} : { since: window.since }),
     steps: steps + trials.steps,
   };
+}
+
+/**
+ * Drops the calls on which no later state depends, unless they are needed: those that change nothing, and
+ * those before a call that leads to the same state from the initial one.
+ */
+function essentialOrder(semantics: Semantics, order: readonly Call[], needed: ReadonlySet<number>): Call[] {
+  let essential: Call[] = [];
+  let state = semantics.init;
+  let hasNeeded = false;
+  for (const call of order) {
+    const next = semantics.step(state, call.cls);
+    if (next === state && !needed.has(call.call)) continue;
+    if (!hasNeeded && semantics.step(semantics.init, call.cls) === next) essential = [];
+    essential.push(call);
+    hasNeeded ||= needed.has(call.call);
+    state = next;
+  }
+  return essential;
 }
 
 function longestOrder(
@@ -125,8 +150,51 @@ function windowOf(options: WitnessOptions): Impasse & { window: Window; steps: n
     return { window: { ...window, calls: prefixOf({ semantics, calls: window.calls, last }) }, last, steps };
   }
   const first = firstImpossible(options);
-  const whole = prefixOf({ semantics, calls, last: first.last });
-  return { window: { calls: whole, states: [semantics.init] }, ...first, steps };
+  const blamed = skippingCall(options, first) ?? { calls, ...first };
+  const whole = prefixOf({ semantics, calls: blamed.calls, last: blamed.last });
+  return {
+    window: { calls: whole, states: [semantics.init] },
+    last: blamed.last,
+    realOrder: blamed.realOrder,
+    steps,
+  };
+}
+
+/**
+ * If increments return 1, 2, 4 and 5, the response 5 may arrive before the 4, and is then the first that
+ * cannot be linearized. This function follows such totals back to the call that skipped one, and weakens the
+ * calls that only continued from it. It returns undefined unless that call is impossible by itself.
+ */
+function skippingCall(
+  { semantics, calls, stepsMax }: WitnessOptions,
+  { last, realOrder }: Impasse,
+): (Impasse & { readonly calls: readonly Call[] }) | undefined {
+  if (semantics.model.collection?.discipline !== 'counter' || realOrder === undefined) return undefined;
+  const applied = new Set(realOrder.map(({ call }) => call));
+  const pending = new Set(
+    calls.filter(
+      (each) =>
+        each.call < last.ret &&
+        each.ret > last.ret &&
+        isMandatory(each) &&
+        !applied.has(each.call) &&
+        semantics.kindOf(each.cls) === 'strict',
+    ),
+  );
+  const predecessorOf = (call: Call): Call | undefined =>
+    [...pending].find(
+      ({ cls }) => semantics.step(semantics.codeOf(semantics.opOf(cls).output), call.cls) !== ILLEGAL,
+    );
+  let root = last;
+  for (let earlier = predecessorOf(root); earlier !== undefined; earlier = predecessorOf(root)) {
+    pending.delete(earlier);
+    root = earlier;
+  }
+  if (root === last) return undefined;
+  const weakened = calls.map((call) => (call.ret < last.ret || call === root ? call : optional(call)));
+  const problem = problemOf(semantics, prefixOf({ semantics, calls: weakened, last: root }));
+  if (search(problem, { stepsMax }).outcome !== 'illegal') return undefined;
+  return { calls: weakened, last: root, realOrder };
 }
 
 /** Because of pruning, the search may name a later return than the first that cannot be linearized. */

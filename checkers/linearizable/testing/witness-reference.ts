@@ -18,6 +18,7 @@ interface Detail {
   readonly last: number;
   readonly minimal: boolean;
   readonly shape: string;
+  readonly context?: readonly number[];
   readonly barriers?: readonly number[];
 }
 
@@ -54,8 +55,9 @@ export function isContradiction(whole: Part, { ops, detail }: Anomaly): boolean 
 export function checkWitness(model: Model, history: History): WitnessCheck {
   const result = linearizable({ model, failObserves: true }).check(history, contextOf());
   if (result.valid !== false) return {};
-  const { ops, detail } = result.anomalies[0]!;
-  const { last, minimal, shape, barriers } = detail as unknown as Detail;
+  const { ops: listed, detail } = result.anomalies[0]!;
+  const { last, minimal, shape, barriers, context = [] } = detail as unknown as Detail;
+  const ops = listed.filter((op) => !context.includes(op));
   const whole = wholeOf(model, history, true);
   const { semantics, calls } = whole;
   // Barriers stand for all earlier writes to their keys, so such a witness has a contract of its own.
