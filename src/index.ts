@@ -211,6 +211,7 @@ export { Liveness } from './core/liveness/liveness.ts';
 export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from './core/liveness/outages.ts';
 export { PERIOD_BEGINNINGS, type QuietPeriod, withoutAbandoned } from './core/liveness/periods.ts';
 export { type ClientRequest, isServed, showsProgress } from './core/liveness/requests.ts';
+export { CLIENT_LOG } from './core/log-line.ts';
 export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';
 export { MinHeap } from './core/min-heap.ts';
 export { unknownName } from './core/nearest.ts';
@@ -299,6 +300,7 @@ export {
   withServingNodes,
 } from './core/verdict/anomalies.ts';
 export {
+  type AnomalyOrigin,
   type AnomalySeverity,
   type AnomalySymptom,
   type AnomalyTable,
@@ -319,6 +321,12 @@ export {
 } from './core/verdict/checker.ts';
 export { withExamined } from './core/verdict/examined.ts';
 export { type CompletedOp, completedOps, invariant, type Violation } from './core/verdict/invariant.ts';
+export {
+  anomalyOrigin,
+  inReadingOrder,
+  invalidInReadingOrder,
+  likelyCause,
+} from './core/verdict/leading-anomaly.ts';
 export { type Counts, type Provenance, RESULT_VERSION, type RunResult } from './core/verdict/run-result.ts';
 export {
   type Anomaly,
@@ -327,6 +335,8 @@ export {
   EXIT,
   type Examined,
   exitCodeOf,
+  type Misapplied,
+  type MisappliedWrite,
   mergeVerdicts,
   type Plot,
   type PlotLine,

@@ -36,6 +36,7 @@ import { scenarioSettings } from './core/setting.ts';
 import type { StateInvariants } from './core/state-invariant.ts';
 import { TEST_COMMANDS } from './core/test-command.ts';
 import type { Turn } from './core/turn.ts';
+import { withLikelyCause } from './core/verdict/leading-anomaly.ts';
 import type { Reasoned } from './core/verdict/reason.ts';
 import type { RunEvidence } from './core/verdict/run-evidence.ts';
 import type { Counts } from './core/verdict/run-result.ts';
@@ -373,7 +374,8 @@ async function runAssembled(
   const weighed = results
     .map((result) => unknownIfBlocked(result, history, egress))
     .map((result) => unknownIfStarved(result, history, starved));
-  const record = { scenario, history, faults, ...mask.messages({ results: weighed, evidence }) };
+  const findings = mask.messages({ results: withLikelyCause(weighed, history), evidence });
+  const record = { scenario, history, faults, ...findings };
   const code = cluster.codeCoverage?.() ?? [];
   const nativeFiles = [...(cluster.nativeFiles?.() ?? []), ...(cluster.inputDigests ?? [])];
   const ran = {

@@ -47,8 +47,11 @@ describe('counter', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'read-too-low',
-        message: "process 2's read (op 6) returned 3, but the adds until then put the counter at 8 or more",
+        message: "process 2's read (op 6) returned 3, the total without the acknowledged add of 5 (op 2)",
+        misapplied: { certainty: 'exact', writes: [{ op: 2, effect: 'lost' }] },
         steps: [
+          'The read is 5 below 8, a total that was possible. ' +
+            "The simplest explanation of that difference is process 0's add (op 2).",
           'When operation 6 began, at 0.02 s, acknowledged adds totaled 8, among them operation 2 (5).',
           'By the completion of operation 6, at 0.03 s, nothing could have been subtracted.',
           'So it must return at least 8, but it returned 3.',
@@ -71,8 +74,10 @@ describe('counter', () => {
     expect(result.anomalies).toMatchObject([
       {
         type: 'read-too-high',
-        message: "process 3's read (op 6) returned 6, but the adds until then put the counter at 5 or less",
+        message: "process 3's read (op 6) returned 6, the total with the failed add of 4 (op 2)",
+        failedOps: [2],
         steps: [
+          expect.stringContaining('The read is 4 above 2'),
           'By the completion of operation 6, at 0.03 s, the adds that may have taken effect total 5: operations 4 (3) and 0 (2).',
           'So it can return at most 5, but it returned 6.',
         ],
@@ -104,7 +109,7 @@ describe('counter', () => {
     for (const read of ['read 7', 'read 10', 'read 12']) expect(checkLines(specs(read)).valid).toBe(true);
     const low = checkLines(specs('read 6')).anomalies[0]!;
     expect(low).toMatchObject({ type: 'read-too-low', ops: [0, 2, 4], detail: { low: 7, high: 12 } });
-    expect(low.steps).toEqual([
+    expect(low.steps!.slice(1)).toEqual([
       'When operation 4 began, at 0.01 s, acknowledged adds of positive amounts totaled 10: operation 0 (10).',
       'By the completion of operation 4, at 0.02 s, the adds of negative amounts that may have taken effect total -3: operation 2 (-3).',
       'So it must return at least 7, but it returned 6.',
@@ -120,7 +125,7 @@ describe('counter', () => {
       [3, 'read 4', 15, 20],
     ]);
     expect(taken.anomalies[0]).toMatchObject({ type: 'read-too-high', ops: [0, 2, 4] });
-    expect(taken.anomalies[0]!.steps![1]).toBe(
+    expect(taken.anomalies[0]!.steps![2]).toBe(
       'When operation 4 began, at 0.01 s, acknowledged adds of negative amounts totaled -1: operation 2 (-1).',
     );
   });
@@ -133,10 +138,12 @@ describe('counter', () => {
     ]).anomalies;
     expect(anomaly).toMatchObject({
       ops: [0, 2, 4],
+      message: expect.stringContaining('but the adds until then put the counter at 3 or less'),
       steps: [
         expect.stringContaining('the adds of positive amounts that may have taken effect total 4'),
         expect.stringContaining('adds of negative amounts totaled -1: operation 2 (-1)'),
         'So it can return at most 3, but it returned 9.',
+        'No single lost or repeated add accounts for the difference, so the witness names none.',
       ],
     });
   });
@@ -199,6 +206,7 @@ describe('counter', () => {
     expect(ops).toHaveLength(101);
     expect(detail).toEqual({ read: 250, low: 300, high: 300, adds: 251 });
     expect(steps![0]).toMatch(/totaled 300, among them operations 0 \(1\), .* and 245 others\.$/);
+    expect(steps!.at(-1)).toContain('does not determine which add went wrong');
   });
 
   it('is unknown for malformed values', () => {
@@ -237,7 +245,7 @@ describe('counter', () => {
       summary: expect.stringContaining('1 read returned null, which counts as 0'),
     });
     expect(check([absent, ...lines([[0, 'add 4', 0, 5]])]).anomalies[0]!.message).toContain(
-      'returned null (counted as 0), but the adds until then put the counter at 4 or more',
+      'returned null (counted as 0), the total without the acknowledged add of 4',
     );
   });
 
@@ -246,7 +254,7 @@ describe('counter', () => {
     const { valid, anomalies } = check([garbage, ...lines([[0, 'add 4', 0, 5]])]);
     expect(valid).toBe(false);
     expect(anomalies[0].message).toContain(
-      'returned NaN (counted as 0), but the adds until then put the counter at 4 or more',
+      'returned NaN (counted as 0), the total without the acknowledged add of 4',
     );
   });
 
@@ -276,16 +284,13 @@ describe('counter', () => {
         {
           type: 'impossible-read',
           ops: [0, 2, 4, 6],
-          message: expect.stringContaining(
-            'returned 50, but operation 2 had returned 50 and the acknowledged adds between the two reads total 7, ' +
-              'so a change of -7 is unexplained',
-          ),
+          message: expect.stringContaining('returned 50, the total without the acknowledged add of 7 (op 4)'),
           steps: [
+            expect.stringContaining('7 below 57, a total that was possible after the read of 50 (op 2)'),
             'Before operation 6 began, operation 2 had returned 50.',
             'The acknowledged adds that ran entirely between the two reads total 7: operation 4 (7).',
             'Operation 6 returned 50, so other adds must have changed the counter by -7.',
             'No subset of the concurrent and indeterminate adds has that sum: operation 0 (50).',
-            'The read would return this value if operation 4 (7) had been lost.',
           ],
         },
       ]);

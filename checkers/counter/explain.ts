@@ -70,7 +70,6 @@ export function explainInterval(
   const returned = `returned ${resultOf(history, later.index)}`;
   const when = isFirst ? 'before the read' : 'between the two reads';
   const uncertain = [...concurrent, ...indeterminate].sort((a, b) => b.index - a.index);
-  const suspects = between.filter(({ change }) => Math.abs(change) === Math.abs(remainder));
   const adds = [...between, ...uncertain];
   const steps = [
     `Before operation ${later.index} began, ${before}.`,
@@ -82,10 +81,6 @@ export function explainInterval(
       ? 'No other add was concurrent or indeterminate.'
       : `No subset of the concurrent and indeterminate adds has that sum: ${named(uncertain)}.`,
   ];
-  if (suspects.length === 1) {
-    const mistake = suspects[0]!.change === remainder ? 'applied twice' : 'lost';
-    steps.push(`The read would return this value if ${named(suspects)} had been ${mistake}.`);
-  }
   return {
     message:
       `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before} ` +
@@ -107,7 +102,7 @@ function totalText(acknowledged: readonly Add[], when: string): string {
     : `the acknowledged adds ${when} total ${sumOf(acknowledged)}`;
 }
 
-function resultOf(history: History, read: number): string {
+export function resultOf(history: History, read: number): string {
   const completion = history.pairOf(read);
   return String(outputAt(history, completion) ?? `${history.valueAt(completion) ?? null} (counted as 0)`);
 }

@@ -160,7 +160,7 @@ function afterBounds(
   const comparison = reads === 'final' || fromIndex > 0 ? 'inapplicable' : compareReads ? 'on' : 'off';
   for (const timeline of comparison === 'on' ? timelines : []) {
     for (const interval of impossibleIntervals(timeline))
-      checker.findings.add('impossible-read', () =>
+      checker.report('impossible-read', interval.later, () =>
         explainInterval(history, interval, timeline.indeterminateFor(interval.later)),
       );
   }

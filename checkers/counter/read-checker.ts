@@ -1,9 +1,11 @@
 /** Follows a history in event order and checks each read against its bounds when it completes. */
-import type { History, Key } from '../../src/index.ts';
+import type { Anomaly, History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed } from '../lib/findings.ts';
 import { changeOf, outputAt } from './changes.ts';
 import { explainRead } from './explain.ts';
+import { withNamedAdds } from './explain-adds.ts';
+import { attributionOf } from './misapplied-adds.ts';
 import { type Bounds, type Certain, Sums } from './sums.ts';
 import { type Add, type Read, Timeline } from './timeline.ts';
 
@@ -25,6 +27,7 @@ export class ReadChecker {
   readonly #history: History;
   readonly #readScope: ReadScope;
   readonly #counters = new Map<Key | undefined, Counter>();
+  readonly #failedAdds: Add[] = [];
   /** By process: what its in-flight read must see. */
   readonly #reading = new Map<number, Certain>();
   #reads = 0;
@@ -44,9 +47,12 @@ export class ReadChecker {
   begin(index: number): void {
     const history = this.#history;
     const outcome = history.outcomeOf(index);
-    if (outcome === 'fail') return;
-    const { sums, adds } = this.#counterOf(index);
     const change = changeOf(history, index);
+    if (outcome === 'fail') {
+      if (change) this.#failedAdds.push({ index, end: history.pairOf(index), change });
+      return;
+    }
+    const { sums, adds } = this.#counterOf(index);
     if (change) adds.push({ index, end: outcome === 'ok' ? history.pairOf(index) : Infinity, change });
     if (change !== undefined) sums.begin(change);
     else if (outcome === 'ok') this.#reading.set(history.processAt(index) as number, sums.certain());
@@ -72,19 +78,34 @@ export class ReadChecker {
     if (output === null) this.#nullReads++;
     const read = output ?? 0;
     reads.push({ index, end: completion, value: read, low: bounds.low, high: bounds.high });
-    this.#check({ index, read, bounds, rounding: sums.rounding() });
+    this.#check(reads.at(-1)!, bounds, sums.rounding());
   }
 
-  #check({ index, read, bounds, rounding }: BoundedRead): void {
+  #check(checked: Read, bounds: Bounds, rounding: number): void {
+    const { index, value: read } = checked;
     this.#reads++;
     if (bounds.low === bounds.high) this.#exactReads++;
     this.#last = { ...bounds, read };
     const history = this.#history;
     if (read < bounds.low - rounding) {
-      this.findings.add('read-too-low', () => explainRead({ history, index, read, bounds, isLow: true }));
+      this.report('read-too-low', checked, () => explainRead({ history, index, read, bounds, isLow: true }));
     } else if (read > bounds.high + rounding) {
-      this.findings.add('read-too-high', () => explainRead({ history, index, read, bounds, isLow: false }));
+      this.report('read-too-high', checked, () =>
+        explainRead({ history, index, read, bounds, isLow: false }),
+      );
     }
+  }
+
+  /** Records a wrong read. Its witness has the proof, and names the adds that account for the value. */
+  report(type: string, read: Read, prove: () => Omit<Anomaly, 'type'>): void {
+    const history = this.#history;
+    this.findings.add(type, () => {
+      const { adds, reads } = this.#counterOf(read.index);
+      const failed = this.#failedAdds.filter(
+        ({ index }) => history.keyAt(index) === history.keyAt(read.index),
+      );
+      return withNamedAdds(history, read, prove(), attributionOf(new Timeline(adds, reads), failed, read));
+    });
   }
 
   /** The number of reads that returned null, which counts as 0. */
@@ -117,11 +138,4 @@ export class ReadChecker {
     }
     return counter;
   }
-}
-
-interface BoundedRead {
-  readonly index: number;
-  readonly read: number;
-  readonly bounds: Bounds;
-  readonly rounding: number;
 }

@@ -1,9 +1,9 @@
 /**
- * The HTML report: one self-contained page that needs no network. It leads with the verdict and the most
- * severe witness. Its size is bounded, however long the run.
+ * The HTML report: one self-contained page that needs no network. It leads with the verdict and with
+ * what clients saw. Its size is bounded, however long the run.
  */
 import {
-  bySeverity,
+  inReadingOrder,
   type ReportInput,
   type ReportPlugin,
   type RunResult,
@@ -105,14 +105,14 @@ async function headline(input: ReportInput): Promise<string | null> {
   return leadOf(input, { witness, nodeSpans: [] }, explain).witness?.headline ?? null;
 }
 
-/** The most severe proof of the verdict comes first: the page leads with it. */
+/** The page leads with the first of these witnesses, which proves the verdict. */
 function ranked({ valid }: RunResult, checks: ReturnType<typeof checksOf>): Witness[] {
   if (valid === true) return [];
   const witnessesOf = (isProof: boolean) =>
     checks
       .filter(({ verdict }) => (verdict.name === 'invalid') === isProof)
       .flatMap(({ anomalies }) => anomalies);
-  return [...bySeverity(witnessesOf(true)), ...witnessesOf(false)];
+  return [...inReadingOrder(witnessesOf(true)), ...witnessesOf(false)];
 }
 
 /** What the headings of collapsed sections say about their content. */

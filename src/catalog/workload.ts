@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { BadInputError } from '../core/errors.ts';
 import { ACCESSES } from '../core/history/access.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
-import { SEVERITIES, SYMPTOMS } from '../core/verdict/anomaly-traits.ts';
+import { ORIGINS, SEVERITIES, SYMPTOMS } from '../core/verdict/anomaly-traits.ts';
 import type { Checker, CheckerPlugin } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload.ts';
 import { pluginFields, warnAboutDeclarations, withGuards } from './plugin-fields.ts';
@@ -111,6 +111,7 @@ function warnAboutChecker(checker: Checker): void {
     warnAboutDeclarations(traits, `the anomaly "${type}" of ${owner}`, {
       symptom: SYMPTOMS,
       severity: SEVERITIES,
+      origin: ORIGINS,
     });
 }
 

@@ -7,3 +7,6 @@ export interface LogLine {
   readonly timeNs: number;
   readonly text: string;
 }
+
+/** The `node` of a line that reports an assertion of a client. */
+export const CLIENT_LOG = 'client';

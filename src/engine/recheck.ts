@@ -10,6 +10,7 @@ import { faultsOf } from '../core/faults/faults.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
+import { withLikelyCause } from '../core/verdict/leading-anomaly.ts';
 import type { Reasoned } from '../core/verdict/reason.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -57,7 +58,7 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
   const results = found
     .map((each) => unknownIfBlocked(each, history, evidence.egress))
     .map((each) => unknownIfStarved(each, history, evidence.starved));
-  const record = { scenario, history, faults, results, evidence };
+  const record = { scenario, history, faults, results: withLikelyCause(results, history), evidence };
   return { ...record, ...verdictOfRun(record) };
 }
 

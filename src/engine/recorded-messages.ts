@@ -2,7 +2,7 @@
 
 import type { History } from '../core/history/history.ts';
 import { nodeIds } from '../core/scenario.ts';
-import { bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { leadingAnomaly } from '../core/verdict/leading-anomaly.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { messageDiagram } from '../rca/message-diagram.ts';
 import { readMessageEvents } from '../store/message-log.ts';
@@ -13,7 +13,7 @@ import type { LamportDiagram } from '../views/report.ts';
  */
 export function recordedMessages(dir: string, result: RunResult, history: History): LamportDiagram | null {
   const { scenario, faults, results } = result;
-  const anomaly = bySeverity(invalidBySeverity(results)[0]?.anomalies ?? [])[0];
+  const anomaly = leadingAnomaly(results)?.anomaly;
   if (anomaly === undefined) return null;
   const nodes = scenario.nodeNames ?? nodeIds(scenario.nodes);
   return messageDiagram({

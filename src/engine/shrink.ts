@@ -214,7 +214,7 @@ export function failureOf(stored: StoredRun, type?: string): Failure {
   throw new BadInputError('bad-option', `${displayPath(dir)} has no anomaly "${type}", only ${types}`);
 }
 
-/** The most severe anomaly, with which the console and the report lead too. */
+/** The most severe anomaly, which identifies the failure. */
 export function worstFailure(results: readonly CheckResult[]): Failure | null {
   return failuresIn(results)[0] ?? null;
 }

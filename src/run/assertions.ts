@@ -1,7 +1,7 @@
 /** Assertions are checked in every run that reports any, whatever its workload. */
 import type { Catalog } from '../catalog.ts';
 import { parseAssertionLine } from '../core/assertion.ts';
-import type { LogLine } from '../core/cluster.ts';
+import { CLIENT_LOG, type LogLine } from '../core/log-line.ts';
 import type { Time } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -32,7 +32,7 @@ export async function assertionChecker(catalog: Catalog): Promise<Checker> {
 /** Runs `fn` so that assertions in a server target's clients, which run in this process, reach `log`. */
 export function withClientAssertions<T>(time: Time, log: (line: LogLine) => void, fn: () => T): T {
   return withAssertionSink(
-    loggingTo((event) => log({ node: 'client', timeNs: time.nowNs(), text: JSON.stringify(event) })),
+    loggingTo((event) => log({ node: CLIENT_LOG, timeNs: time.nowNs(), text: JSON.stringify(event) })),
     fn,
   );
 }

@@ -197,7 +197,7 @@ export class InvariantChecker implements WorldObserver {
     const involved = [...new Set(nodes)];
     this.#violations.set(invariant, {
       type: invariant,
-      ...TRAITS.inconsistent,
+      ...TRAITS.invariant,
       message: `${invariant} violated ${datedText({ text: message, time: invariantTime(atNs), nodes: involved })}`,
       ops: [],
       atNs,

@@ -201,6 +201,9 @@ const anomaly = v.object({
   steps: v.optional(strings),
   ops: numbers,
   failedOps: v.optional(numbers),
+  misapplied: v.optional(
+    v.object({ certainty: string, writes: v.array(v.object({ op: number, effect: string })) }),
+  ),
   servedBy: v.optional(v.array(v.object({ op: number, f: string, node: string }))),
   exchanges: v.optional(v.array(v.object({ op: number, f: string, request: string, response: string }))),
   atNs: v.nullish(number),

@@ -5,8 +5,9 @@
 
 import { quoted } from '../core/escaping/shell-word.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
-import { anomalyCount, bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
+import { inReadingOrder, invalidInReadingOrder } from '../core/verdict/leading-anomaly.ts';
 import { isFinding } from '../core/verdict/reason.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
@@ -65,11 +66,13 @@ export function headline(result: RunResult, paint: Painter): string {
   return `${paint.verdict(qualifiedVerdict(result.valid, [result]), result.valid)}  ${what}`;
 }
 
-/** A line for each checker, followed by its witnesses. The most severe failure comes first. */
+/** A line for each checker, followed by its witnesses. What clients saw comes first. */
 export function checkLines(results: readonly CheckResult[], paint: Painter): string[] {
-  return [...new Set([...invalidBySeverity(results), ...results])].flatMap((each) => [
+  const cause = results.flatMap(({ anomalies }) => anomalies).find(({ isLikelyCause }) => isLikelyCause);
+  return [...new Set([...invalidInReadingOrder(results), ...results])].flatMap((each, i) => [
     `  ${isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
     ...witnessLines(each, paint),
+    ...(i === 0 && cause !== undefined ? [`      likely cause: ${cause.message}`] : []),
     ...assertionLines(each.assertions ?? []),
   ]);
 }
@@ -94,9 +97,9 @@ export function mark(valid: Verdict, paint: Painter): string {
   return paint.verdict(MARKS[String(valid) as keyof typeof MARKS], valid);
 }
 
-/** The most severe witness step by step, and the messages of a few more. */
+/** The first witness step by step, and the messages of a few more. */
 function witnessLines(check: CheckResult, paint: Painter): string[] {
-  const ranked = bySeverity(check.anomalies);
+  const ranked = inReadingOrder(check.anomalies);
   // One witness of each type comes before a second of any.
   const firsts = ranked.filter((each) => each === ranked.find(({ type }) => type === each.type));
   const anomalies = [...new Set([...firsts, ...ranked])];

@@ -1,11 +1,11 @@
 /** Numbers that do not add up: balances whose sum has changed, and counters beyond their bounds. */
-import type { Anomaly, History } from '../../../src/index.ts';
+import type { Anomaly, History, Misapplied } from '../../../src/index.ts';
 import type { AnomalyView, Explanation } from '../explained.ts';
 import { valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
 import { opReference, responseOf } from '../operations.ts';
 import { cell, type Tone, table } from '../picture.ts';
-import { type Mark, witnessScene } from '../swimlanes/scene.ts';
+import { type Mark, mostRelevant, type Scene, witnessScene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'wrong-total': 'Wrong total balance',
@@ -20,6 +20,12 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'stale-read': 'Stale read',
   'duplicate-id': 'Duplicate id',
 };
+
+const EFFECTS = {
+  lost: 'missing from the read',
+  repeated: 'counted twice',
+  'despite-failure': 'counted by the read',
+} as const;
 
 interface Detail {
   readonly expected?: number;
@@ -38,14 +44,43 @@ const view: AnomalyView = {
     const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
     const { read, low, high, expected } = (anomaly.detail ?? {}) as Detail;
     if (expected !== undefined) return { headline, ...balances(anomaly, history, expected) };
-    if (read === undefined || low === undefined || high === undefined) return { headline, pictures: [] };
-    const note = read < low ? `must be at least ${low}` : `must be at most ${high}`;
-    const reads = anomaly.ops.filter((op) => history.fAt(op) === 'read');
-    const marks = reads.map((op): Mark => ({ op, note, tone: 'wrong' }));
-    return { headline, pictures: [], scene: witnessScene(anomaly.ops, marks) };
+    const { ops, misapplied } = anomaly;
+    const reads = ops.filter((op) => history.fAt(op) === 'read');
+    const hasBounds = read !== undefined && low !== undefined && high !== undefined;
+    const marks = reads.map((op): Mark => {
+      if (!hasBounds) return { op };
+      return { op, note: read < low ? `must be at least ${low}` : `must be at most ${high}`, tone: 'wrong' };
+    });
+    if (misapplied !== undefined)
+      return { headline, pictures: [], scene: misappliedScene(ops, marks, misapplied, history) };
+    return { headline, pictures: [], scene: hasBounds ? witnessScene(ops, marks) : undefined };
   },
 };
 export default view;
+
+/** The reads, the adds that account for them, and the adds that raced with those. The rest only add up. */
+function misappliedScene(
+  witness: readonly number[],
+  reads: readonly Mark[],
+  { certainty, writes }: Misapplied,
+  history: History,
+): Scene {
+  const doubt = certainty === 'exact' ? '' : 'perhaps ';
+  const named = writes.map(
+    ({ op, effect }): Mark => ({ op, note: doubt + EFFECTS[effect], tone: 'disputed' }),
+  );
+  const special = [...reads, ...named];
+  const rivals = witness.filter((other) =>
+    writes.some(({ op }) => other < history.pairOf(op) && op < history.pairOf(other)),
+  );
+  const { ops } = mostRelevant([...special.map(({ op }) => op), ...rivals]);
+  return {
+    title: 'What the clients saw',
+    marks: ops.map((op) => special.find((mark) => mark.op === op) ?? { op }),
+    omittedCount: witness.filter((op) => !ops.includes(op)).length,
+    focus: writes.at(-1)?.op,
+  };
+}
 
 /** One row per read and one column per account, with the total that must be constant. */
 function balances(

@@ -1,8 +1,8 @@
 /** What each checker found: its verdict, statistics, and anomalies with their witnesses. */
 import {
-  bySeverity,
   type CheckResult,
   type History,
+  inReadingOrder,
   type LogLine,
   type RunResult,
 } from '../../../src/index.ts';
@@ -36,7 +36,7 @@ export function checksOf(source: ChecksSource) {
 
 function anomaliesOf(check: CheckResult, { result, history, logs, explain }: ChecksSource) {
   const source = { history, logs, faults: result.faults, check, explain };
-  return bySeverity(check.anomalies)
+  return inReadingOrder(check.anomalies)
     .slice(0, ANOMALIES_MAX)
     .map((anomaly) => witnessOf(anomaly, source));
 }

@@ -1,6 +1,7 @@
 /** The first screen: the verdict, the scenario, the totals and the reproduce command. */
 
 import type {
+  Anomaly,
   CheckResult,
   FaultRecord,
   History,
@@ -14,8 +15,9 @@ import {
   bySeverity,
   evidenceTotals,
   hitsOf,
-  invalidBySeverity,
+  invalidInReadingOrder,
   isLivenessOnly,
+  likelyCause,
   NEMESIS_PROCESS,
   probesOf,
   quoted,
@@ -55,15 +57,20 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   const headline = result.valid === false && witness !== null ? witness.headline : null;
   const shown = [sentence, ...(witness === null ? [] : [witness.message])];
   // Other failures are only counted here; their witnesses are under Checks.
-  const failures = invalidBySeverity(result.results);
+  const failures = invalidInReadingOrder(result.results);
+  // After `explain`, the page shows the first violation of the explained run instead.
+  const violation = cause === undefined ? likelyCause(result.results, history) : undefined;
   const isListed = (reason: string) =>
     shown.some((text) => reason.includes(text)) ||
     (witness !== null && failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
   const others = [
-    ...(witness === null ? [] : failures.flatMap((check) => otherAnomalies(check, witness))),
+    ...(witness === null ? [] : failures.flatMap((check) => otherAnomalies(check, witness, violation))),
     ...result.reasons.filter((reason) => !isListed(reason)),
   ];
-  const sentences = headline === null ? [] : conclusion.map((each) => clip(each, SENTENCE_CHARS_MAX));
+  // A conclusion is in time order, so it would open with the violation and end with what clients saw.
+  const ordered =
+    violation === undefined ? conclusion : [...conclusion.slice(-1), ...conclusion.slice(0, -1)];
+  const sentences = headline === null ? [] : ordered.map((each) => clip(each, SENTENCE_CHARS_MAX));
   const opening = (sentences.join(' ') || sentence).toLowerCase();
   const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   return {
@@ -89,6 +96,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
       witness === null || opening.includes(witness.message.toLowerCase())
         ? null
         : capitalised(witness.message),
+    likelyCause: violation === undefined ? null : clip(violation.message, SENTENCE_CHARS_MAX),
     reasons: others.slice(0, REASONS_MAX).map((reason) => capitalised(clip(reason, SENTENCE_CHARS_MAX))),
     moreReasonCount: Math.max(0, others.length - REASONS_MAX),
     what: source === undefined ? whatOf(result) : whatOfFile(source, result),
@@ -101,9 +109,9 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
 }
 
 /** `Duplicated element (12 found by the total-queue check)` */
-function otherAnomalies(check: CheckResult, lead: Witness): string[] {
+function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | undefined): string[] {
   if (check.anomalies.length === 0) return [`${check.summary} (found by the ${check.checker} check)`];
-  const types = new Set(bySeverity(check.anomalies).map(({ type }) => type));
+  const types = new Set(bySeverity(check.anomalies.filter((each) => each !== cause)).map(({ type }) => type));
   if (check.checker === lead.checker) types.delete(lead.type);
   return [...types].map((type) => {
     const { count, isLowerBound } = anomalyCount(check, type);

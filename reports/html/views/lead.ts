@@ -22,7 +22,7 @@ export interface Lead {
 }
 
 interface OwnRun {
-  /** The most severe witness. */
+  /** The witness of the leading anomaly. */
   readonly witness: Witness | null;
   readonly nodeSpans: readonly NodeSpan[];
 }

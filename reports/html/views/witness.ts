@@ -4,8 +4,10 @@
  */
 import {
   type Anomaly,
+  type AnomalyOrigin,
   type AnomalySeverity,
   anomalyCount,
+  anomalyOrigin,
   anomalyTraits,
   type CheckResult,
   type FaultRecord,
@@ -67,6 +69,7 @@ export interface Witness {
   readonly checker: string;
   readonly type: string;
   readonly severity: AnomalySeverity;
+  readonly origin: AnomalyOrigin;
   /** What broke, in a few words. */
   readonly headline: string;
   /** How many anomalies of this type the checker found: `at least 71`. Null if this is the only one. */
@@ -149,6 +152,7 @@ export function witnessOf(
     checker: check.checker,
     type: anomaly.type,
     severity: anomalyTraits(anomaly).severity,
+    origin: anomalyOrigin(anomaly),
     headline,
     pictures,
     total: count > 1 || isLowerBound ? `${isLowerBound ? 'at least ' : ''}${countText(count)}` : null,

@@ -3,7 +3,7 @@
 /** The most severe comes first. A crash leads, because its error is the best clue. */
 export const SEVERITIES = ['crash', 'loss', 'inconsistency', 'duplication', 'internal', 'liveness'] as const;
 
-/** Decides which anomaly an output leads with. `liveness` is a lack of progress, and not a wrong result. */
+/** Ranks the anomalies of a run. `liveness` is a lack of progress, and not a wrong result. */
 export type AnomalySeverity = (typeof SEVERITIES)[number];
 
 export const SYMPTOMS = [
@@ -24,11 +24,19 @@ export const SYMPTOMS = [
 /** What was observed. It selects the causes that `explain` looks for; see docs/reference/declarations.md. */
 export type AnomalySymptom = (typeof SYMPTOMS)[number];
 
+export const ORIGINS = ['client', 'node'] as const;
+
+/** Where an anomaly shows: outside the system, or only in a node's state, assertions or log. */
+export type AnomalyOrigin = (typeof ORIGINS)[number];
+
 /** What a checker declares about one type of anomaly. Each anomaly of a run repeats it. */
 export interface AnomalyTraits {
   readonly symptom?: AnomalySymptom;
   readonly severity?: AnomalySeverity;
+  readonly origin?: AnomalyOrigin;
 }
+
+type Meaning = Required<Pick<AnomalyTraits, 'symptom' | 'severity'>>;
 
 /** The traits of a checker's anomalies, by their type. */
 export type AnomalyTable = Readonly<Record<string, AnomalyTraits>>;
@@ -41,7 +49,8 @@ export const TRAITS = {
   unexpected: { symptom: 'extra', severity: 'inconsistency' },
   inconsistent: { symptom: 'inconsistent', severity: 'inconsistency' },
   duplicated: { symptom: 'extra', severity: 'duplication' },
-  assertion: { symptom: 'inconsistent', severity: 'internal' },
+  invariant: { symptom: 'inconsistent', severity: 'inconsistency', origin: 'node' },
+  assertion: { symptom: 'inconsistent', severity: 'internal', origin: 'node' },
   error: { symptom: 'error', severity: 'internal' },
   outage: { symptom: 'outage', severity: 'liveness' },
   unhealthy: { symptom: 'unhealthy', severity: 'liveness' },
@@ -50,7 +59,7 @@ export const TRAITS = {
 } as const satisfies AnomalyTable;
 
 /** The first pattern that matches the name of a type decides. */
-const BY_NAME: readonly (readonly [RegExp, Required<AnomalyTraits>])[] = [
+const BY_NAME: readonly (readonly [RegExp, Meaning])[] = [
   [/^node-exit$/, TRAITS.exit],
   [/^lost-in-flight$/, { symptom: 'error', severity: 'loss' }],
   [/^lost(-|$)|-lost$|^(unseen|skipped-run)$/, TRAITS.lost],
@@ -75,7 +84,7 @@ const BY_NAME: readonly (readonly [RegExp, Required<AnomalyTraits>])[] = [
  * The declared traits. This is the only fallback for a user's checker and a run of an earlier release: the
  * name of the type decides each trait that is missing, or whose value this release does not know.
  */
-export function anomalyTraits(anomaly: AnomalyTraits & { readonly type: string }): Required<AnomalyTraits> {
+export function anomalyTraits(anomaly: AnomalyTraits & { readonly type: string }): Meaning {
   const symptom = SYMPTOMS.find((each) => each === anomaly.symptom);
   const severity = SEVERITIES.find((each) => each === anomaly.severity);
   if (symptom !== undefined && severity !== undefined) return { symptom, severity };

@@ -78,6 +78,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly servedBy?: readonly ServedOp[];
   /** The requests of `ops` and `failedOps`, where known. Added by faultline; a checker need not set it. */
   readonly exchanges?: readonly WitnessExchange[];
+  /** It is the first anomaly inside a node, and precedes the one that clients saw. Added by faultline. */
+  readonly isLikelyCause?: boolean;
   /** When it happened, in nanoseconds of the run, if no operation shows that. */
   readonly atNs?: number;
   /** Set if the system was too slow: the period in question. CPU starvation in that period excuses it. */

@@ -2,13 +2,13 @@
 import { FaultlineError } from '../../core/errors.ts';
 import { HANG } from '../../core/hang-error.ts';
 import type { Failure } from '../../core/reproduction.ts';
+import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { conclusionOfRun } from '../../rca/conclusion/conclusion.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import { sizeOf, sizeText } from '../../text/shrink.ts';
 import type { Cause } from '../../views/report.ts';
-import { anomaliesOf } from '../../views/seed.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
 import type { Context } from '../context.ts';
 import { observe } from '../explain/observed-replay.ts';
@@ -68,8 +68,9 @@ async function replayedCause(shrunk: Shrunk, context: Context): Promise<Cause | 
   };
 }
 
-/** By itself a report opens with the most severe anomaly, so only a less severe one needs a stored cause. */
+/** By itself a report opens with the leading anomaly, so only another one needs a stored cause. */
 function lesserCause(stored: StoredRun, failure: Failure): Cause | undefined {
-  const { checker, type } = anomaliesOf(stored.result!.results)[0]!;
-  return checker === failure.checker && type === failure.type ? undefined : causeOfStored(stored, failure);
+  const lead = leadingAnomaly(stored.result!.results);
+  const isLead = lead?.check.checker === failure.checker && lead.anomaly.type === failure.type;
+  return isLead ? undefined : causeOfStored(stored, failure);
 }

@@ -3,7 +3,7 @@
  * only what the run recorded and what experiments confirmed.
  */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { bySeverity, invalidBySeverity } from '../../core/verdict/anomalies.ts';
+import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import { nodesOfScenario } from '../fewer-nodes.ts';
 import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
@@ -24,13 +24,13 @@ export function conclusionOf(given: ConclusionInput): readonly string[] {
   ];
 }
 
-/** The conclusion for the most severe anomaly of a stored run; empty if it has none. */
+/** The conclusion for the leading anomaly of a stored run; empty if it has none. */
 export function conclusionOfRun({
   result: { results, faults, outages, scenario },
   history,
   logs,
 }: Pick<ConclusionInput, 'history' | 'logs'> & { readonly result: RunResult }): readonly string[] {
-  const [anomaly] = bySeverity(invalidBySeverity(results)[0]?.anomalies ?? []);
+  const anomaly = leadingAnomaly(results)?.anomaly;
   if (anomaly === undefined) return [];
   return conclusionOf({ history, logs, faults, outages, results, anomaly, nodes: nodesOfScenario(scenario) });
 }

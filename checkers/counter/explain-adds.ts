@@ -1,0 +1,60 @@
+/** Opens the witness of a wrong read with the adds that account for it, or says why it names none. */
+import type { Anomaly, History, MisappliedWrite } from '../../src/index.ts';
+import { describeOp, inOrder, keyPrefix } from '../lib/describe-op.ts';
+import { abridged, fitting } from '../lib/wording.ts';
+import { changeOf } from './changes.ts';
+import { resultOf } from './explain.ts';
+import type { Attribution } from './misapplied-adds.ts';
+import { INITIAL, type Read } from './timeline.ts';
+
+type Witness = Omit<Anomaly, 'type'>;
+
+const UNDETERMINED = 'The history does not determine which add went wrong';
+const UNIDENTIFIED = {
+  ambiguous: `${UNDETERMINED}: several choices of adds account for the difference.`,
+  unexplained: 'No single lost or repeated add accounts for the difference, so the witness names none.',
+  undecided: 'The witness names no add, because the sums are inexact or too many adds are uncertain.',
+} as const;
+
+/** `proof` shows that the read is wrong, whichever adds are to blame. */
+export function withNamedAdds(history: History, read: Read, proof: Witness, found: Attribution): Witness {
+  const { steps = [] } = proof;
+  if ('unidentified' in found) return { ...proof, steps: [...steps, UNIDENTIFIED[found.unidentified]] };
+  const { misapplied, baseline } = found;
+  const { certainty, writes } = misapplied;
+  const failedOps = writes.filter(({ effect }) => effect === 'despite-failure').map(({ op }) => op);
+  const ops = inOrder([...proof.ops, ...writes.map(({ op }) => op).filter((op) => !failedOps.includes(op))]);
+  const witness: Witness = { ...proof, ops, misapplied, ...(failedOps.length > 0 && { failedOps }) };
+  const addName = ({ op }: MisappliedWrite): string => `${changeOf(history, op)} (op ${op})`;
+  if (certainty === 'one-of') {
+    const choices = writes.map((write) => mistakePhrase(write, `add of ${addName(write)}`));
+    const step = `${UNDETERMINED}: the read is the total ${choices.join(', or ')}.`;
+    return { ...witness, steps: [...steps, step] };
+  }
+  const first = writes[0]!;
+  const claim = `${describeOp(history, read.index)} returned ${resultOf(history, read.index)}`;
+  const nouns =
+    writes.length === 1
+      ? [`add of ${addName(first)}`]
+      : [
+          `adds of ${abridged(writes.map(addName))}`,
+          `add of ${addName(first)} and ${writes.length - 1} more`,
+        ];
+  const adjective = first.effect === 'lost' && history.outcomeOf(first.op) === 'ok' ? 'acknowledged ' : '';
+  const message = fitting(
+    ...nouns.map((noun) => `${claim}, the total ${mistakePhrase(first, adjective + noun)}`),
+  );
+  const amount = writes.reduce((sum, { op }) => sum + changeOf(history, op)!, 0);
+  const error = first.effect === 'lost' ? -amount : amount;
+  const after = baseline === INITIAL ? '' : ` after the read of ${baseline.value} (op ${baseline.index})`;
+  const step =
+    `The read is ${Math.abs(error)} ${error < 0 ? 'below' : 'above'} ${read.value - error}, ` +
+    `a total that was possible${after}. The simplest explanation of that difference is ` +
+    `${abridged(writes.map(({ op }) => describeOp(history, op)))}.`;
+  return { ...witness, message: keyPrefix(proof.key) + message, steps: [step, ...steps] };
+}
+
+function mistakePhrase({ effect }: MisappliedWrite, noun: string): string {
+  if (effect === 'lost') return `without the ${noun}`;
+  return effect === 'repeated' ? `with the ${noun} counted twice` : `with the failed ${noun}`;
+}
