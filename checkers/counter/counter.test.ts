@@ -206,7 +206,7 @@ describe('counter', () => {
     expect(ops).toHaveLength(101);
     expect(detail).toEqual({ read: 250, low: 300, high: 300, adds: 251 });
     expect(steps![0]).toMatch(/totaled 300, among them operations 0 \(1\), .* and 245 others\.$/);
-    expect(steps!.at(-1)).toContain('does not determine which add went wrong');
+    expect(steps!.at(-1)).toContain('the witness names none');
   });
 
   it('is unknown for malformed values', () => {

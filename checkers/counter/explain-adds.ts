@@ -1,6 +1,6 @@
 /** Opens the witness of a wrong read with the adds that account for it, or says why it names none. */
 import type { Anomaly, History, MisappliedWrite } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix } from '../lib/describe-op.ts';
+import { describeOp, keyPrefix } from '../lib/describe-op.ts';
 import { abridged, fitting } from '../lib/wording.ts';
 import { changeOf } from './changes.ts';
 import { resultOf } from './explain.ts';
@@ -23,8 +23,7 @@ export function withNamedAdds(history: History, read: Read, proof: Witness, foun
   const { misapplied, baseline } = found;
   const { certainty, writes } = misapplied;
   const failedOps = writes.filter(({ effect }) => effect === 'despite-failure').map(({ op }) => op);
-  const ops = inOrder([...proof.ops, ...writes.map(({ op }) => op).filter((op) => !failedOps.includes(op))]);
-  const witness: Witness = { ...proof, ops, misapplied, ...(failedOps.length > 0 && { failedOps }) };
+  const witness: Witness = { ...proof, misapplied, ...(failedOps.length > 0 && { failedOps }) };
   const addName = ({ op }: MisappliedWrite): string => `${changeOf(history, op)} (op ${op})`;
   if (certainty === 'one-of') {
     const choices = writes.map((write) => mistakePhrase(write, `add of ${addName(write)}`));

@@ -29,6 +29,11 @@ it('does not blame the nearest of two equal adds', () => {
   expect(steps!.at(-1)).toMatch(/does not determine.* without the add of 5 \(op 0\), or without .* \(op 4\)/);
 });
 
+it('does not blame the latest of many equal adds', () => {
+  const { steps, misapplied } = sequential('add 1', 'add 1', 'add 1', 'read 3', 'read 1');
+  expect([misapplied, steps!.at(-1)]).toEqual([undefined, expect.stringContaining('does not determine')]);
+});
+
 it('names no add if sums are rounded', () => {
   const { misapplied, steps } = sequential('add 0.5', 'read 0');
   expect([misapplied, steps!.at(-1)]).toEqual([undefined, expect.stringContaining('inexact')]);

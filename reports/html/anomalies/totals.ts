@@ -51,8 +51,10 @@ const view: AnomalyView = {
       if (!hasBounds) return { op };
       return { op, note: read < low ? `must be at least ${low}` : `must be at most ${high}`, tone: 'wrong' };
     });
-    if (misapplied !== undefined)
-      return { headline, pictures: [], scene: misappliedScene(ops, marks, misapplied, history) };
+    if (misapplied !== undefined) {
+      const related = new Map(misapplied.writes.map(({ op }) => [op, 'may account for the difference']));
+      return { headline, pictures: [], related, scene: misappliedScene(ops, marks, misapplied, history) };
+    }
     return { headline, pictures: [], scene: hasBounds ? witnessScene(ops, marks) : undefined };
   },
 };

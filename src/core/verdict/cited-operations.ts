@@ -1,4 +1,4 @@
-/** The operations that an anomaly is about: its witness, and the failed ones that would explain it. */
+/** The operations that an anomaly is about: its witness, and the others that would explain it. */
 import { type History, NONE } from '../history/history.ts';
 import type { Anomaly } from './verdict.ts';
 
@@ -6,8 +6,9 @@ import type { Anomaly } from './verdict.ts';
  * Returns invocations. A failed operation is no part of a linearizability witness, because it must have had
  * no effect. If the anomaly names one, it is the likely cause.
  */
-export function citedOperations({ ops, failedOps = [] }: Anomaly): number[] {
-  return [...new Set([...failedOps.filter((op) => !ops.includes(op)), ...ops])];
+export function citedOperations({ ops, failedOps = [], misapplied }: Anomaly): number[] {
+  const blamed = [...failedOps, ...(misapplied?.writes ?? []).map(({ op }) => op)];
+  return [...new Set([...blamed.filter((op) => !ops.includes(op)), ...ops])];
 }
 
 /** Whether one of these operations was in flight at some time of the period. */

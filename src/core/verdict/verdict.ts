@@ -72,7 +72,7 @@ export interface Anomaly extends AnomalyTraits {
   readonly ops: readonly number[];
   /** Invocations outside the witness that were reported as failed, but whose effect would explain it. */
   readonly failedOps?: readonly number[];
-  /** For a wrong total: the writes that account for it. Omitted if the history does not identify any. */
+  /** The writes that account for a wrong total, if the history identifies any. They need not be in `ops`. */
   readonly misapplied?: Misapplied;
   /** The nodes that served `ops`, where known. Added by faultline; a checker need not set it. */
   readonly servedBy?: readonly ServedOp[];
