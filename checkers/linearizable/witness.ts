@@ -93,9 +93,12 @@ export function witnessOf(options: WitnessOptions): Witness {
   const { order, from } = isRealOrder
     ? { order: essentialOrder(semantics, realOrder, needed), from: semantics.init }
     : longestOrder({ ...window, calls: shrinking.calls }, options);
+  // A call that was dropped from the order has taken effect, so it is no candidate for extending that order.
+  const dropped = new Set(isRealOrder ? realOrder.map(({ call }) => call) : []);
+  for (const { call } of order) dropped.delete(call);
   return {
     calls: shrinking.calls.filter(isMandatory),
-    optional: shrinking.calls.filter((call) => !isMandatory(call)),
+    optional: shrinking.calls.filter((call) => !isMandatory(call) && !dropped.has(call.call)),
     last,
     minimal: trials.minimal,
     order,
