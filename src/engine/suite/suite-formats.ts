@@ -218,9 +218,14 @@ export const HEAD_FORMAT = suiteFormat<SuiteHead>(
   { version: SUITE_VERSION },
 );
 
-export const LINE_FORMAT = suiteFormat<UnitLine>(
-  v.lazy((line) => ('trouble' in (line as object) ? errorLine : resultLine)),
-);
+export const LINE_FORMAT: StoredFormat<UnitLine> = {
+  ...suiteFormat(v.lazy((line) => ('trouble' in (line as object) ? errorLine : resultLine))),
+  // The reader only checks a line against its schema, so the conversion has to happen here.
+  build(line) {
+    const former = v.safeParse(formerChoice, line.choice);
+    return (former.success ? { ...line, choice: former.output } : line) as unknown as UnitLine;
+  },
+};
 
 export const FAILURE_FORMAT = suiteFormat<FailureRecord>(v.object(failure));
 
