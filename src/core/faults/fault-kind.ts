@@ -38,6 +38,9 @@ export type FaultKind = keyof typeof CAPABILITIES;
 
 export const FAULT_KINDS = Object.keys(CAPABILITIES) as readonly FaultKind[];
 
+/** The kinds that a deployment injects into a node's disk. */
+export const DISK_FAULT_KINDS = FAULT_KINDS.filter((kind) => CAPABILITIES[kind].startsWith('disk.'));
+
 /** The kinds that have several forms. The first form is the default. */
 export const FAULT_VARIANTS = {
   clock: ['bump', 'strobe', 'drift'],

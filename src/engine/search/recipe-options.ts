@@ -5,7 +5,7 @@ import { inlineSchedule } from '../../core/faults/fault-schedule.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { STEP_NEMESIS } from '../../core/faults/protocol-step.ts';
 import type { NodeId } from '../../core/node.ts';
-import { isCrashPoint, ofKind } from '../../run/adaptive/kinds.ts';
+import { hitsDisks, isCrashPoint, ofKind } from '../../run/adaptive/kinds.ts';
 import { inTurn } from './in-turn.ts';
 import { adaptiveNemeses, cutNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
 import type { RareCall } from './rare-calls.ts';
@@ -33,6 +33,19 @@ export function stepFaults(
     nemesisTargets: kinds,
     nemesisOptions,
   });
+}
+
+/** Each delay lets a few other requests for the same key pass, and ends before the clients run out. */
+const OVERTAKING_LOAD: Load = { rate: 100, timeLimitS: 3, nemesisIntervalS: 0.15 };
+
+/**
+ * Resets and kills leave indeterminate writes, which explain the stale reads of a race. Where requests have
+ * several steps, every second round therefore has only delays.
+ */
+export function racingSteps(draw: Draw): SeedOptions {
+  const hasOnlyDelays = draw.open.faults && draw.facts.dependencies.length > 0 && draw.round % 2 === 0;
+  if (!hasOnlyDelays) return stepFaults([], { perRound: 20 })(draw);
+  return stepFaults(['hold-step'], { perRound: 8 })({ ...draw, load: OVERTAKING_LOAD });
 }
 
 /** Drivers open their connections and prepare their statements only once requests have come. */
@@ -103,7 +116,6 @@ function namedVictims(nodes: readonly NodeId[], dependencies: readonly NodeId[])
 const crashesNodes = ofKind('kill', 'power', 'crash-point');
 const breaksConnections = ofKind('disconnect', 'reset');
 const leavesDamage = ofKind('disk-full', 'disk-error', 'clock');
-const hitsDisks = ofKind('power', 'crash-point', 'disk-corrupt', 'disk-full', 'disk-slow', 'lost-disk');
 
 function nemesisInTurn(
   { possible, turn }: Draw,

@@ -69,6 +69,8 @@ export interface Recipe {
   readonly servesPace?: 'brief' | 'adaptive' | 'random';
   /** The recipe begins with the first load, and then takes them all in turn. */
   readonly loads: readonly Load[];
+  /** The load itself is the test, so it is neither capped nor stretched, and only clients can send it. */
+  readonly hasExactLoad?: true;
   /** The recipe's share of a long soak of a server, relative to the other recipes that apply. */
   readonly weight: number;
   /** The same for a program on `Env` or a Maelstrom node. Without it, the recipe is only for servers. */

@@ -21,6 +21,7 @@ import {
   dependencyRestarts,
   longFaults,
   longStalls,
+  racingSteps,
   randomFaults,
   stepFaults,
 } from './recipe-options.ts';
@@ -65,6 +66,7 @@ export const BURST_RECIPE: Recipe = {
   weight: 2,
   cost: 0.25,
   isPerWorkload: true,
+  hasExactLoad: true,
   options: burst,
 };
 
@@ -137,14 +139,14 @@ export const RECIPES: readonly Recipe[] = [
   },
   {
     name: 'racing-steps',
-    summary: 'Delays of up to 1 s at single requests and replies, with resets and kills',
+    summary: 'Delays of up to 1 s at single requests and replies, alone or with resets and kills',
     finds: 'Races, and errors during a race',
     decides: ['steps'],
     loads: [{ rate: 60, timeLimitS: 3.5, nemesisIntervalS: 0.5 }],
     weight: 10,
     cost: 0.45,
     isPerWorkload: true,
-    options: stepFaults([], { perRound: 20 }),
+    options: racingSteps,
   },
   {
     name: 'cut-replies',
@@ -198,7 +200,7 @@ export const RECIPES: readonly Recipe[] = [
     decides: ['faults', 'timing', 'load'],
     // Hundreds of updates pile up, which is more than a batch or a capped queue tends to hold.
     loads: [{ rate: 150, timeLimitS: 5, nemesisIntervalS: 10 }],
-    weight: 8,
+    weight: 11,
     cost: 0.5,
     isPerWorkload: true,
     options: briefFaultOn('workers', 'pause'),

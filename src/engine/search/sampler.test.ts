@@ -84,6 +84,18 @@ it('aims brief faults at one link to a dependency, or at the disks of the stores
   expect([of('disk-full').nemesisTargets, of('pause').nemesisTargets]).toEqual([['store-1'], []]);
 });
 
+it('aims a disk fault that the user has named at the stores', async () => {
+  const [scenario] = await sample({ ...ON_SERVICE, nemeses: ['disk-error'] }, 1, 'brief-faults', LAYERED);
+  expect(scenario.nemesisTargets).toEqual(['store-1']);
+});
+
+it('races the steps of a service with delays alone, and then with all kinds of faults', async () => {
+  const kinds = async (facts) =>
+    (await sample(ON_SERVICE, 2, 'racing-steps', facts)).map(({ nemesisTargets }) => nemesisTargets);
+  expect(await kinds(LAYERED)).toEqual([['hold-step'], []]);
+  expect(await kinds(ALONE)).toEqual([[], []]);
+});
+
 it.each([
   ['store-power', { nemeses: ['power'], nemesisTargets: ['all', 'store-1'] }],
   ['backlog', { nemeses: ['pause'], nemesisTargets: ['all', 'front-2'] }],

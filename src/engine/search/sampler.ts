@@ -17,7 +17,7 @@ import { inTurn } from './in-turn.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 import { areOpen, openOptions } from './open-options.ts';
 import type { Choice, Draw, Load, Recipe, SystemFacts } from './recipe.ts';
-import { BURST_RECIPE, recipeNamed } from './recipes.ts';
+import { recipeNamed } from './recipes.ts';
 
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
 const RECOVERY_RATE = { random: 25, paced: 10 } as const;
@@ -55,8 +55,8 @@ export async function sampleScenario(
   const workload = workloadInTurn(choice, workloads);
   const subject = { input, target, workload };
   const chosen = recipeNamed(choice.recipe);
-  // A test command has a load of its own, so it cannot send a burst.
-  const recipe = workload === TEST_COMMANDS && chosen === BURST_RECIPE ? recipeNamed('light-load') : chosen;
+  // A test command has a load of its own, which no recipe can replace.
+  const recipe = workload === TEST_COMMANDS && chosen.hasExactLoad ? recipeNamed('light-load') : chosen;
   const round = Math.floor(choice.count / (recipe.isPerWorkload ? workloads.length : 1));
   const draw: Draw = {
     ...choice,
@@ -100,7 +100,7 @@ function loadInTurn(
   subject: Subject,
 ): Load {
   const [first = DEFAULT_LOAD] = recipe.loads;
-  if (recipe === BURST_RECIPE) return first;
+  if (recipe.hasExactLoad) return first;
   const affordable = recipe.loads.filter(({ rate }) => rate <= rateMaxOf(subject));
   const load =
     round === 0 || affordable.length === 0 ? first : inTurn(affordable, turn, `${recipe.name} load`);

@@ -93,6 +93,20 @@ it('repeats a burst that the system did not serve, and tells the recipe so', () 
   expect(search.next(1).open).toMatchObject({ recipe: 'burst', misses: 1, facts: { servesLate: true } });
 });
 
+it.each([
+  [0, true],
+  [100, false],
+])('after a valid burst and a void one with %i successes, repeats the bursts: %s', (ok, repeats) => {
+  const target = { kind: 'server', nodeCount: 3, clients: { a: {}, b: {} } };
+  const search = new Search({ target: 'any', workload: 'all' }, target, 0);
+  const scenario = { ...BURST, nemeses: [] };
+  const causes = [{ code: 'diagnostic' }];
+  search.learn(search.next(0), { result: { valid: true, counts: { ok: 200 }, scenario } });
+  search.learn(search.next(1), { result: { valid: 'unknown', causes, counts: { ok }, scenario } });
+  const { recipe, facts } = search.next(2).open;
+  expect([recipe === 'burst', facts.servesLate]).toEqual([repeats, repeats]);
+});
+
 it('begins with faults if only a few seeds are planned', () => {
   const search = new Search({ target: 'any' }, { kind: 'server', nodeCount: 3 }, 0, 2);
   for (const seed of [0, 1]) expect(recipeName(search.next(seed))).toMatch(/^leader-/);

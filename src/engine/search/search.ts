@@ -56,6 +56,7 @@ export class Search {
   #nodeFacts: readonly NodeFacts[] = [];
   #observed: Topology | undefined;
   #servesLate = false;
+  #hasValidBurst = false;
 
   /** `seedCount` is the number of seeds that are planned. */
   constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number, seedCount = Infinity) {
@@ -106,7 +107,9 @@ export class Search {
     // The branches of a failed run would mostly repeat its failure, and a schedule leaves few choices.
     const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
     if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
-    this.#servesLate ||= isVoidBurst(result);
+    this.#hasValidBurst ||= name === BURST_RECIPE.name && result.valid === true;
+    // If the system has served one burst and a part of another, the cause is contention and not an election.
+    this.#servesLate ||= isVoidBurst(result) && (result.counts.ok === 0 || !this.#hasValidBurst);
     // The nodes of a system that has not served may not have talked yet.
     if (this.#declared !== undefined && result.counts.ok > 0)
       this.#observe(result, this.#declared, name === BURST_RECIPE.name);

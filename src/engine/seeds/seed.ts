@@ -165,9 +165,9 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   }
   const last = { ...request, scenario: outcome.scenario };
   if (outcome.valid !== false) {
-    const passed = await checked(outcome, { ...last, signal: withinBudget });
-    const result =
-      isSampled && spec.input.schedule === undefined ? withoutScheduleWarnings(passed, outcome) : passed;
+    // The user can do nothing about a line of a recipe's schedule that began late or had no effect.
+    const warnsOfSchedule = !isSampled || spec.input.schedule !== undefined;
+    const result = await checked(outcome, { ...last, signal: withinBudget }, { warnsOfSchedule });
     const slow = outcome.slowestRecovery ?? excused;
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
   }
@@ -179,13 +179,6 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   if (options.storesFailure && !isWatched) return { ...seedResultOf(failed.scenario, failed, null), seed };
   if (shorter === undefined) return { ...(await checked(outcome, last)), seed };
   return { ...(await checked(shorter, { scenario: shorter.scenario, catalog, signal })), seed };
-}
-
-/** The user can do nothing about a line of a recipe's schedule that began late or had no effect. */
-function withoutScheduleWarnings({ warnings = [], ...result }: SeedResult, outcome: RunOutcome): SeedResult {
-  const ofSchedule = scheduleWarnings(result.valid, outcome);
-  const others = warnings.filter((warning) => !ofSchedule.includes(warning));
-  return { ...result, ...(others.length > 0 && { warnings: others }) };
 }
 
 /** Gives `work` a signal that aborts at the deadline, if the deadline still applies then. */
@@ -262,12 +255,25 @@ export async function checkedRun(request: RunRequest): Promise<SeedResult> {
   return checked(await run(request), request);
 }
 
-async function checked(outcome: RunOutcome, request: RunRequest): Promise<SeedResult> {
-  const { recorder: _, ...unobserved } = request;
-  return seedResultOf(request.scenario, outcome, await replayOf(outcome, unobserved));
+interface SummaryOptions {
+  readonly warnsOfSchedule?: boolean;
 }
 
-export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: Replayed | null): SeedResult {
+async function checked(
+  outcome: RunOutcome,
+  request: RunRequest,
+  options?: SummaryOptions,
+): Promise<SeedResult> {
+  const { recorder: _, ...unobserved } = request;
+  return seedResultOf(request.scenario, outcome, await replayOf(outcome, unobserved), options);
+}
+
+export function seedResultOf(
+  scenario: Scenario,
+  outcome: RunOutcome,
+  replayed: Replayed | null,
+  { warnsOfSchedule = true }: SummaryOptions = {},
+): SeedResult {
   const { results } = outcome;
   const { causes, reasons } = afterReplay(outcome, replayed);
   const idleNemeses = subjectsOf(causes, 'idle-nemesis');
@@ -280,7 +286,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     ...egressWarnings(egress),
     ...(outcome.scenario.learning?.notes ?? []),
     ...checkerWarnings(valid, results),
-    ...scheduleWarnings(valid, outcome),
+    ...(warnsOfSchedule ? scheduleWarnings(valid, outcome) : []),
   ];
   const probes = probesOf(outcome);
   const { fileCalls = {} } = outcome;

@@ -1,5 +1,5 @@
 /** How the faults of a nemesis act on a system, by the kind that it declares. */
-import { type FaultKind, faultTraits } from '../../core/faults/fault-kind.ts';
+import { DISK_FAULT_KINDS, type FaultKind, faultTraits } from '../../core/faults/fault-kind.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 
 /** The search schedules a nemesis as a whole, so its first fault stands for the others. */
@@ -14,6 +14,7 @@ export function ofKind(...kinds: readonly FaultKind[]): (nemesis: Nemesis) => bo
 export const isPartition = ofKind('partition');
 export const isCrash = ofKind('kill', 'power');
 export const isCrashPoint = ofKind('crash-point');
+export const hitsDisks = ofKind(...DISK_FAULT_KINDS);
 /** Returns true if the nemesis can cause a power failure, as the reboot after an I/O error does. */
 export const mayCutPower = ofKind('power', 'crash-point', 'disk-error');
 /** A brief one holds a few messages back, and releases them after later ones. */
