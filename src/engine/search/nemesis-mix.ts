@@ -68,7 +68,7 @@ export function adaptiveNemeses(
   random: Random,
 ): readonly Nemesis[] {
   const core = kinds.flatMap((kind) => possible.filter(ofKind(kind)));
-  const others = possible.filter((each) => !isPartition(each) && !isCrash(each));
+  const others = possible.filter((each) => !isPartition(each) && !isCrash(each) && !core.includes(each));
   const rest = others.filter((each) => lookUp(COMPANY_EVERY, each) === undefined);
   const company = others.filter((each) => {
     const turns = Array.from({ length: lookUp(COMPANY_EVERY, each) ?? 0 }, (_, i) => i === 0);

@@ -43,7 +43,6 @@ const FAILOVER = {
   servesPace: 'adaptive',
   loads: FAILOVER_LOADS,
   weight: 55,
-  envWeight: 8,
   cost: 1,
 } as const;
 
@@ -259,6 +258,7 @@ export const RECIPES: readonly Recipe[] = [
     name: 'leader-partitions',
     summary: 'Partitions, mostly of the leader, at an adaptive pace',
     finds: 'Stale leaders and stale reads',
+    envWeight: 8,
     options: adaptiveFaults('partition'),
   },
   {
@@ -275,6 +275,7 @@ export const RECIPES: readonly Recipe[] = [
     name: 'leader-kills',
     summary: 'Partitions and kills, at an adaptive pace',
     finds: 'Logs that diverge over several terms',
+    envWeight: 8,
     options: adaptiveFaults('partition', 'kill'),
   },
   {
@@ -282,7 +283,22 @@ export const RECIPES: readonly Recipe[] = [
     name: 'leader-crashes',
     summary: 'Kills and power failures, at an adaptive pace',
     finds: 'State that a restart gets wrong',
+    envWeight: 8,
     options: adaptiveFaults('kill', 'power'),
+  },
+  {
+    ...FAILOVER,
+    name: 'leader-crash-points',
+    summary: 'Partitions, and crashes at file calls, at an adaptive pace',
+    finds: 'Writes that reach only some replicas, or only a part of a log',
+    options: adaptiveFaults('partition', 'crash-point'),
+  },
+  {
+    ...FAILOVER,
+    name: 'leader-pauses',
+    summary: 'Partitions and pauses, at an adaptive pace',
+    finds: 'Deposed leaders that resume their work',
+    options: adaptiveFaults('partition', 'pause'),
   },
   {
     name: 'broken-connections',

@@ -51,6 +51,11 @@ it('pairs every nemesis with a partition or a crash within one round of adaptive
   for (const mix of mixes) expect(mix.join()).toMatch(/partition|kill/);
 });
 
+it('adds no nemesis to an adaptive seed that its recipe already has', async () => {
+  for (const { nemeses } of await sample({ target: 'raft' }, 3, 'leader-pauses'))
+    expect(nemeses.filter((name) => name === 'pause')).toHaveLength(1);
+});
+
 const ON_SERVICE = { target: SERVICE, on: 'sim' };
 
 it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE))(
