@@ -126,7 +126,8 @@ export function explain(
       'If the server cuts lists by bytes, or filters them after cutting, this may be a false alarm: ' +
         'describe the pages of the list, or set "list: false".',
     );
-  if (accept) steps.push(...adviceSentences(history, { name: resource.name, accept }, finding, suspects));
+  const advice = accept && adviceSentences(history, { name: resource.name, accept }, finding, suspects);
+  if (advice) steps.push(...advice);
   const detail: ResourceDetail = {
     resource: resource.name,
     id,
@@ -142,7 +143,14 @@ export function explain(
       (name) => `${resource.name} id ${id}: ${contradiction(history, finding, name)}`,
     ),
   );
-  return { message, steps, ops, detail, ...(failedDeletes.length > 0 && { failedOps: failedDeletes }) };
+  return {
+    message,
+    steps,
+    ops,
+    detail,
+    ...(advice && { advice }),
+    ...(failedDeletes.length > 0 && { failedOps: failedDeletes }),
+  };
 }
 
 function briefOp(history: History, op: number): string {

@@ -137,12 +137,12 @@ class Investigation {
     const neededMs = hasSuspects ? 0 : await this.#firstFindingMs(shrinking, budget);
     if (this.#context.signal.aborted) return { ...first, shrinking, cutoff: 'interrupted' };
     if (neededMs > budget.leftMs) {
-      const spentMs = this.#request.budgetMs - budget.leftMs;
-      const minutes = Math.ceil((spentMs + neededMs / (1 - SHARES.baseline)) / 60_000);
+      const repeatedMs = this.#request.budgetMs - budget.leftMs - (session.cachedMs ?? 0);
+      const budgetS = Math.ceil((repeatedMs + neededMs / (1 - SHARES.baseline)) / 1000);
       this.#context.observer.note(
         'skipping the optional experiments that show what the failure depends on, because their ' +
           `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; ` +
-          `to run them, use --budget ${minutes}m`,
+          `to run them, use --budget ${budgetS}s`,
       );
       return { ...first, shrinking };
     }
@@ -209,6 +209,7 @@ class Investigation {
     const cause = {
       ...(await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal)),
       summary: summaryLine(shrinking),
+      ...(replay.anomaly?.advice && { advice: replay.anomaly.advice }),
       reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
       findings: isMeasured ? findingsOf(explanation, cutoffOf(this.#context)) : [],
       suspects: [],

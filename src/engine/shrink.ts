@@ -167,6 +167,7 @@ export async function withShrunk<T>(
         if (interim.isDueWhenReduced(stateOf(best))) await report(best);
       },
     };
+    const searchLeftMs = budget.leftMs;
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
       const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
@@ -175,7 +176,8 @@ export async function withShrunk<T>(
     if (shrunk === null) throw await notReproduced(stored, trial);
     const { isMinimal } = shrunk;
     const cutoff = isMinimal ? null : cutoffOf(context);
-    return await next({ ...store(shrunk.reproduction), isMinimal, cutoff }, session);
+    const cachedMs = searchLeftMs - budget.leftMs;
+    return await next({ ...store(shrunk.reproduction), isMinimal, cutoff }, { ...session, cachedMs });
   } finally {
     tracker.end();
     pool.close();

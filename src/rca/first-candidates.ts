@@ -22,6 +22,7 @@ export function firstCandidates(
 ): FirstCandidates {
   const truncated = (run: Reproduction): Reproduction =>
     truncations(run, proofEndNs(run, proof), pairs)[0] ?? run;
+  // An outage is proven within the recovery period, so that period must stay.
   const shortened = (run: Reproduction): Reproduction[] =>
     proof.leads?.outage === undefined ? withoutRecovery(run, proof) : [];
   const full = truncated(original);

@@ -157,3 +157,22 @@ it('needs few replays for each write of a failure that needs hundreds of writes'
   expect(replayed.size).toBeLessThan(3 * writes);
   expect([...killsAtSteps]).toEqual([1]);
 });
+
+it.each([
+  [{ node: 'api-1', message: 'no row 7' }, 1],
+  [{ node: 'api-2', message: 'no row 7' }, 2],
+  [{ node: 'api-1', message: 'connection refused' }, 2],
+])('keeps the node that exited and its error, if one kill gives %o', async (other, kills) => {
+  const firstFailing = async (candidates) => {
+    const all = [...candidates];
+    const index = all.findIndex((run) => count(run, 'kill') > 0);
+    if (index === -1) return null;
+    const exit = count(all[index], 'kill') > 1 ? { node: 'api-1', message: 'no row 31' } : other;
+    return { reproduction: all[index], index, trial: { fails: true, provenNs: 3, witness: [], exit } };
+  };
+  const plan = { ops: [0, 1, 2].map((timeNs) => fault('kill', timeNs)), endNs: 3 };
+  const reproduction = { scenario: { seed: 1, nodes: 2, concurrency: 1 }, plan, failure: LOST };
+  const trials = { isOver: false, firstFailing };
+  const result = await shrink({ reproduction, pairs: PAIRS, simplifiers: [], trials, hasFixedNodes: true });
+  expect(count(result.reproduction, 'kill')).toBe(kills);
+});

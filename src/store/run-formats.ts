@@ -199,6 +199,7 @@ const anomaly = v.object({
   type: string,
   message: string,
   steps: v.optional(strings),
+  advice: v.optional(strings),
   ops: numbers,
   failedOps: v.optional(numbers),
   misapplied: v.optional(
@@ -381,6 +382,7 @@ const explanation = v.object({
   twin: v.nullish(v.object({ partsMs: number, sentences: strings, rows: storyRows })),
   suspects: v.optional(v.array(v.object({ name: string, place: string, evidence: string, source: strings }))),
   basis: v.optional(string),
+  advice: v.optional(strings),
   firstViolation: v.nullish(v.object({ kind: string, type: string, message: string, steps: strings })),
   reproduce: v.optional(string),
 });

@@ -52,6 +52,8 @@ export interface Cause {
   readonly story: LamportDiagram;
   /** The message of the shrunk run's anomaly. */
   readonly anomaly?: string;
+  /** See `Anomaly.advice`. */
+  readonly advice?: readonly string[];
   /** What the programs did in the shrunk run; only for servers, which run on the simulated kernel. */
   readonly steps?: RunSteps;
   /** The nearest passing run; null if none was found, omitted if none was searched for. */

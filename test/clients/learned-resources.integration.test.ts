@@ -36,6 +36,9 @@ describe('learned resources', () => {
     for (const subject of ['runs/latest', 'runs/latest/history.jsonl --checker resources --no-report'])
       expect((await user.run(`check ${subject}`)).stdout).toMatch(/op \d+: PATCH \/notes\/\d+ .*\n +→ 200 /);
 
+    const explained = await user.runHere('explain latest', { jobMs: 1000, interruptMs: 8000 });
+    expect(explained.stdout).toMatch(/`accept: \[last-writer-wins\]`.*Shrunk to/s);
+
     const { traceHash, reproduce } = latestResult(user);
     const again = `${reproduce.split('faultline ')[1]} --no-report`;
     expect(await user.runJson(again)).toMatchObject({ valid: false, traceHash });

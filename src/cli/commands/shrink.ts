@@ -1,6 +1,7 @@
 /** `faultline shrink`: finds the smallest run that fails like a stored one. */
 import path from 'node:path';
 import type { Failure } from '../../core/reproduction.ts';
+import { isSimulated } from '../../core/scenario.ts';
 import { EXIT, exitCodeOf } from '../../core/verdict/verdict.ts';
 import { completeRun } from '../../engine/complete-run.ts';
 import { causeOfStored, explainUnshrunk } from '../../engine/explain/original-run.ts';
@@ -35,8 +36,11 @@ export const SHRINK_NOTICE = 'stopping: storing what is known so far';
 
 /** The rest of the budget is for recording the result. */
 const SEARCH_SHARE = 0.85;
-/** A budget that was too small is multiplied by this. It should also last for this many runs. */
-const NEXT_BUDGET = { factor: 4, runs: 20 };
+/**
+ * A budget that was too small is multiplied by `factor`, and should last for this many original `runs`. A
+ * simulated search resumes where it ended, and its replays are far shorter than the original run.
+ */
+const NEXT_BUDGET = { simulated: { factor: 2, runs: 5 }, real: { factor: 4, runs: 20 } };
 
 export const shrink: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
@@ -151,11 +155,11 @@ function printConclusion(run: StoredRun, failure: Failure, { terminal }: Session
     terminal.print([...findingLines(result, terminal.paint), '']);
     return [];
   }
-  const { conclusion, anomaly } = causeOfStored(run, failure);
+  const { conclusion, anomaly, advice = [] } = causeOfStored(run, failure);
   terminal.print([
     headline(result, terminal.paint),
     ...paragraph(conclusion),
-    ...paragraph([`Anomaly, ${failure.type}: ${anomaly}`]),
+    ...paragraph([`Anomaly, ${failure.type}: ${anomaly}`, ...advice]),
   ]);
   return conclusion;
 }
@@ -163,10 +167,11 @@ function printConclusion(run: StoredRun, failure: Failure, { terminal }: Session
 /** The command that continues after a cutoff, with a larger budget if that was too small. */
 export function resumeLine(
   command: string,
-  { stored, anomaly, budgetMs }: ShrinkRequest,
+  { stored, anomaly, budgetMs, spentMs = 0 }: ShrinkRequest,
   cutoff: Cutoff | null,
 ): string {
-  const nextMs = Math.max(NEXT_BUDGET.factor * budgetMs, NEXT_BUDGET.runs * stored.result!.wallMs);
+  const { factor, runs } = NEXT_BUDGET[isSimulated(stored.scenario) ? 'simulated' : 'real'];
+  const nextMs = Math.max(factor * budgetMs, spentMs + runs * stored.result!.wallMs);
   return commandLine(command, stored.dir, [
     ...(anomaly === undefined ? [] : ['--anomaly', anomaly]),
     ...(cutoff === 'budget' ? ['--budget', `${Math.ceil(nextMs / 1000)}s`] : []),

@@ -68,6 +68,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly message: string;
   /** The argument, step by step; each entry is a sentence, which lines of quoted output may follow. */
   readonly steps?: readonly string[];
+  /** Those of `steps` that say how to accept the anomaly if it is intended. `explain` repeats them. */
+  readonly advice?: readonly string[];
   /** History indices of the invocations that contradict each other: the minimal set. */
   readonly ops: readonly number[];
   /** Invocations outside the witness that were reported as failed, but whose effect would explain it. */

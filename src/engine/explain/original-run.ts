@@ -48,6 +48,7 @@ export function causeOfStored(
     summary: "The conclusion comes from the original run's history, faults and logs, without experiments.",
     firstViolation: firstViolationOf(results),
     anomaly: anomaly.message,
+    ...(anomaly.advice && { advice: anomaly.advice }),
     findings: [],
     curve: [],
     story: {

@@ -27,6 +27,8 @@ export interface ShrinkSession {
   readonly nemeses: readonly Nemesis[];
   /** See `FirstCandidates.prefixes`. */
   readonly prefixes: readonly Reproduction[];
+  /** The time of the trials that a later command takes from the cache. Set when the search has ended. */
+  readonly cachedMs?: number;
 }
 
 /** Measures `strictDisk` for servers that lose power, and for native programs, which have a fingerprint. */

@@ -18,7 +18,7 @@ export function paragraph(lines: readonly string[]): string[] {
 
 /** The conclusion, followed by the run that it describes. */
 export function conclusionLines(cause: Explained['cause']): string[] {
-  const { conclusion, anomaly, firstViolation, summary } = cause;
+  const { conclusion, anomaly, firstViolation, summary, advice = [] } = cause;
   const stated = [...conclusion, firstViolation?.message].join(' ').toLowerCase();
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
@@ -26,6 +26,7 @@ export function conclusionLines(cause: Explained['cause']): string[] {
     ...paragraph([
       ...violationLines(firstViolation ?? null, conclusion),
       ...(isRepeated ? [] : [`Anomaly: ${anomaly}`]),
+      ...advice,
     ]),
     summary,
     ...timelineLines(cause),

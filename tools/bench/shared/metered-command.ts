@@ -8,6 +8,8 @@ const POLL_MS = 100;
 
 export interface MeteredResult {
   readonly cpuS: number;
+  /** The CPU time at which the output matched `until`. */
+  readonly cpuSAtMatch: number | undefined;
   readonly exitCode: number | undefined;
   readonly stdout: string;
   /** Standard output and standard error, interleaved. */
@@ -30,11 +32,15 @@ function treeCpuSeconds(pid: number): number {
   }
 }
 
-/** `root` is a built checkout. A command that exceeds its budget is interrupted, as with Ctrl-C. */
+/**
+ * `root` is a built checkout. The command is interrupted, as with Ctrl-C, when it exceeds its budget or its
+ * standard output matches `until`.
+ */
 export async function runMetered(
   { root, cwd }: { readonly root: string; readonly cwd: string },
   args: readonly string[],
   budgetS = Infinity,
+  until?: RegExp,
 ): Promise<MeteredResult> {
   const cli = path.join(root, 'dist/src/cli.js');
   const command = execa('node', [cli, ...args], { cwd, reject: false, all: true });
@@ -43,7 +49,15 @@ export async function runMetered(
     cpuS = Math.max(cpuS, treeCpuSeconds(command.pid!));
     if (cpuS > budgetS && !command.killed) command.kill('SIGINT');
   }, POLL_MS);
+  let cpuSAtMatch: number | undefined;
+  let printed = '';
+  command.stdout.on('data', (chunk: Buffer) => {
+    printed += chunk;
+    if (command.killed || until?.test(printed) !== true) return;
+    cpuSAtMatch = treeCpuSeconds(command.pid!);
+    command.kill('SIGINT');
+  });
   const { exitCode, stdout, all } = await command;
   clearInterval(timer);
-  return { cpuS, exitCode, stdout, all };
+  return { cpuS, cpuSAtMatch, exitCode, stdout, all };
 }
