@@ -3,6 +3,7 @@
  * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
+import type { Reproduction } from '../core/reproduction.ts';
 import {
   type Explanation,
   explain as explanationOf,
@@ -23,7 +24,7 @@ import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
 import { isOnKernel, type ObservedReplay, observe, withMask } from './explain/observed-replay.ts';
 import { explainUnshrunk } from './explain/original-run.ts';
-import type { ReplayRecord } from './explain/record-replay.ts';
+import { type ReplayRecord, recordReplay } from './explain/record-replay.ts';
 import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
 import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
@@ -68,11 +69,11 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     const signal = session.budget.part(SHARES.recording).signalWithGrace();
     if (signal.aborted) return null;
     const leftMs = session.budget.leftMs;
-    const record = await session.pool.record(shrinking.smallest, signal);
+    const record = await recordWithActions(shrinking.smallest, session, signal, context);
     if (record === null) return null;
     const tookMs = leftMs - session.budget.leftMs;
     const replay = await withMask(record, shrinking.smallest, context.catalog);
-    original ??= await recordOriginal(session, signal);
+    original ??= await recordOriginal(session, signal, context);
     return new Investigation(request, session, { ...replay, tookMs, original }, context);
   };
   let early: ExplainedShrunk | undefined;
@@ -91,15 +92,29 @@ export async function explain(request: ExplainRequest, context: Context): Promis
   return known;
 }
 
+/** This process makes a record only if a worker cannot send it. Null if the signal comes first. */
+async function recordWithActions(
+  run: Reproduction,
+  { pool }: ShrinkSession,
+  signal: AbortSignal,
+  { catalog }: Context,
+): Promise<ReplayRecord | null> {
+  const sent = await pool.record(run, signal);
+  if (sent !== null || signal.aborted) return sent;
+  const record = await recordReplay(run, catalog, { hasActions: true, signal });
+  return signal.aborted ? null : record;
+}
+
 /** Records the original run, as far as its anomaly needs. Undefined if the signal comes first. */
 async function recordOriginal(
   session: ShrinkSession,
   signal: AbortSignal,
+  context: Context,
 ): Promise<ReplayRecord | undefined> {
   if (!session.isOfServer) return undefined;
   session.tracker.phase('recording the original run');
   for (const prefix of session.prefixes) {
-    const record = await session.pool.record(prefix, signal);
+    const record = await recordWithActions(prefix, session, signal, context);
     if (record?.anomaly !== undefined) return record;
   }
   return undefined;

@@ -161,7 +161,8 @@ export class Shrinker {
     if (this.#clientOps().length > OPS_ENOUGH)
       await this.#adopt(sharingWithWitness(this.best, this.trial, 'thread'));
     if (this.#isLarge()) await this.#adopt(withoutReads(this.best, this.trial, this.#input.accesses));
-    if (this.#input.areReplaysSlow === true) return this.#frugalPass();
+    // The pauses of an outage are its proof, so no replay is spent on shortening them.
+    if (outage !== undefined || this.#input.areReplaysSlow === true) return this.#frugalPass();
     for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
       await this.#minimizeFaults();

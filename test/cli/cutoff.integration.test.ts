@@ -136,6 +136,13 @@ it('a slow search states a conclusion before it has ended', async () => {
   expect(stdout).toMatch(/^\S.*\.\n\nThat describes the smallest run so far .*report\.html\n.*\nShrunk to /s);
 });
 
+it('explain records the run by itself if a worker cannot send the record', async () => {
+  const record = vi.spyOn(TrialPool.prototype, 'record').mockResolvedValue(null);
+  onTestFinished(() => record.mockRestore());
+  const { stdout } = await user.runHere(`explain ${await failingRun()} --json`, { jobMs, interruptMs: 2000 });
+  expect(JSON.parse(stdout).steps.steps).not.toEqual([]);
+});
+
 it('a recording that the limit cuts short leaves no run behind', async () => {
   const run = await failingRun();
   const runs = user.runs();

@@ -3,10 +3,15 @@ import { deserialize, serialize } from 'node:v8';
 import { History } from '../../core/history/history.ts';
 import type { ReplayRecord } from '../explain/record-replay.ts';
 
-export function encodeReplay({ history, ...rest }: ReplayRecord): string {
+/** Null if a value of the user's client or protocol cannot be copied, as a function cannot. */
+export function encodeReplay({ history, ...rest }: ReplayRecord): string | null {
   const ops = [...history];
   const { accesses, notation } = history;
-  return serialize({ rest, ops, accesses, notation }).toString('base64');
+  try {
+    return serialize({ rest, ops, accesses, notation }).toString('base64');
+  } catch {
+    return null;
+  }
 }
 
 export function decodeReplay(text: string): ReplayRecord {

@@ -148,7 +148,7 @@ export class TrialPool implements Trials {
     return this.#runOne(jobOf(reproduction, 0), signal, signal);
   }
 
-  /** Records a run in a worker, because it is warm. Null if the signal comes first. */
+  /** Records a run in a warm worker. Null if the signal comes first, or if the record cannot be sent. */
   async record(recorded: Reproduction, signal: AbortSignal): Promise<ReplayRecord | null> {
     const text = await this.#runOne<string>({ recorded }, signal, signal);
     return text === null ? null : decodeReplay(text);
