@@ -71,7 +71,12 @@ export function shapeViolations(shape: Shape, values: readonly unknown[], at = '
   );
 }
 
-export function expectCompatibleJson(json: unknown, { values, shape }: RecordedJson): void {
+/** `absent` lists the optional fields that the recorded output had, and that today's rightly lacks. */
+export function expectCompatibleJson(
+  json: unknown,
+  { values, shape }: RecordedJson,
+  absent: readonly string[] = [],
+): void {
   // A later release may report further anomalies, such as violated invariants, after those of the baseline.
   const present = (field: string) =>
     valuesAt(json, field).slice(
@@ -84,5 +89,6 @@ export function expectCompatibleJson(json: unknown, { values, shape }: RecordedJ
     ...values,
     ...(size && { size }),
   });
-  expect(shapeViolations(shape, [json])).toEqual([]);
+  const excused = absent.map((field) => `${field} is missing`);
+  expect(shapeViolations(shape, [json]).filter((each) => !excused.includes(each))).toEqual([]);
 }

@@ -11,6 +11,15 @@ type Group = 'unit' | 'system' | 'nightly' | 'native';
 /** This command replays the stored run of 83dc679 that ran on real processes. */
 const REAL_REPLAY = 'replay runs/20261226T074112.291Z-volatile-register-seed1';
 
+/**
+ * In 0.3.0, the only warning of these commands was about downtime. A single node and randomized faults no
+ * longer get that warning, because the user has nothing to change.
+ */
+const WITHDRAWN_WARNINGS: Readonly<Record<string, readonly string[]>> = {
+  '3cd3832b suite suite.yaml -j 1 --night c --previous suites/complete': ['.warnings[]', '.cells[].warnings'],
+  '3cd3832b replay runs/20270102T053421.336Z-redis.yaml-set-seed1': ['.warnings[]'],
+};
+
 function tierOf(group: Group, { args }: RecordedCommand): Tier {
   if (args === REAL_REPLAY) return 'realtime';
   return group === 'system' ? 'integration' : group;
@@ -21,7 +30,7 @@ async function expectCompatibleCommand(commit: string, recorded: RecordedCommand
   copyProject(commit, user.dir);
   const { exitCode, stdout, stderr } = await user.run(`${recorded.args} --json`);
   expect(exitCode, stderr).toBe(recorded.exitCode);
-  expectCompatibleJson(JSON.parse(stdout), recorded);
+  expectCompatibleJson(JSON.parse(stdout), recorded, WITHDRAWN_WARNINGS[`${commit} ${recorded.args}`]);
 }
 
 /** Registers a test for each recorded command that belongs to this tier. */
