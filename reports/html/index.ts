@@ -28,7 +28,7 @@ import { faultTableOf } from './views/fault-table.ts';
 import { heroOf } from './views/hero.ts';
 import { lamportView } from './views/lamport.ts';
 import { latenciesOf } from './views/latency.ts';
-import { leadOf, spansOfRun } from './views/lead.ts';
+import { explainedWitness, leadOf, spansOfRun } from './views/lead.ts';
 import { nodeLogsOf } from './views/node-logs.ts';
 import { type Rates, ratesOf } from './views/rate.ts';
 import { lastOpMs, type Timeline, timelineOf } from './views/timeline.ts';
@@ -102,7 +102,7 @@ async function render(input: ReportInput): Promise<string> {
 async function headline(input: ReportInput): Promise<string | null> {
   const explain = await loadViews();
   const [witness = null] = ranked(input.result, checksOf({ ...input, explain }));
-  return leadOf(input, { witness, nodeSpans: [] }, explain).witness?.headline ?? null;
+  return (explainedWitness(input, explain) ?? witness)?.headline ?? null;
 }
 
 /** The page leads with the first of these witnesses, which proves the verdict. */

@@ -6,6 +6,7 @@ import html from '../../reports/html/index.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
 import { withDeclaredTraits } from '../../src/core/verdict/anomalies.ts';
 import { leadingAnomaly, withLikelyCause } from '../../src/core/verdict/leading-anomaly.ts';
+import { causeOfStored } from '../../src/engine/explain/original-run.ts';
 import { worstFailure } from '../../src/engine/shrink.ts';
 import { type Anomaly, always, type CheckResult, type LogLine, TRAITS } from '../../src/index.ts';
 import { conclusionOfRun } from '../../src/rca/conclusion/conclusion.ts';
@@ -41,6 +42,21 @@ it.each([
   expect(conclusionOfRun(input).join()).toContain('order went wrong');
   expect(await html.render(input)).toMatch(/<h1>Odd order.*<svg.*Likely cause[^\n]*\n<p>the books differ/s);
   expect(worstFailure(results)).toEqual({ checker: 'monitor', type: 'balance' });
+});
+
+it('the report opens with what clients saw after explain has followed the invariant', async () => {
+  const results = [inside(TRAITS.invariant), outside(TRAITS.duplicated)];
+  const sample = sampleRun({ valid: true, opCount: 20 });
+  const run = { ...sample, history, result: { ...sample.result, valid: false, results, faults: [] } };
+  const input = {
+    ...run,
+    cause: causeOfStored({ ...run, scenario: run.result.scenario }, worstFailure(results)),
+  };
+  expect(await html.render(input)).toMatch(
+    /<h1>Odd order.*<svg.*Likely cause.*<h2>Cause.*--anomaly odd-order.*needs no fault\. The books differ/s,
+  );
+  // A suite prints this headline above the explanation's conclusion.
+  expect(await html.headline(input)).toMatch(/balance/i);
 });
 
 it('a violation is no cause of an earlier anomaly, or of one that a new check has withdrawn', () => {

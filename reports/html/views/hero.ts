@@ -51,15 +51,16 @@ export function verdictLabel(verdict: Verdict): VerdictLabel {
   return { name: 'unknown', word: 'Unknown', sign: '?' };
 }
 
-export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun }: Lead) {
+export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun, deferred = [] }: Lead) {
   const { result, history, source, cause } = input;
   const sentence = sentenceOf(result, witness);
   const headline = result.valid === false && witness !== null ? witness.headline : null;
   const shown = [sentence, ...(witness === null ? [] : [witness.message])];
   // Other failures are only counted here; their witnesses are under Checks.
   const failures = invalidInReadingOrder(result.results);
-  // After `explain`, the page shows the first violation of the explained run instead.
-  const violation = cause === undefined ? likelyCause(result.results, history) : undefined;
+  // A page that opens with an explanation shows the first violation of the explained run instead.
+  const violation =
+    cause === undefined || deferred.length > 0 ? likelyCause(result.results, history) : undefined;
   const isListed = (reason: string) =>
     shown.some((text) => reason.includes(text)) ||
     (witness !== null && failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
@@ -78,6 +79,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     headline,
     conclusion: sentences,
     isOfAnotherRun,
+    explanation: deferred.map((each) => clip(each, SENTENCE_CHARS_MAX)),
     isRerun: result.traceHash === null,
     shrunkCommand: shrunkCommand === undefined ? null : commandPieces(shrunkCommand),
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),

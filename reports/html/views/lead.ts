@@ -19,6 +19,8 @@ export interface Lead {
   readonly nodeStates: NodeStates;
   /** The witness is from a run that `explain` made, so the timeline does not have its operations. */
   readonly isOfAnotherRun: boolean;
+  /** The conclusion of `explain`, if the page opens with another anomaly. */
+  readonly deferred?: readonly string[];
 }
 
 interface OwnRun {
@@ -28,15 +30,21 @@ interface OwnRun {
 }
 
 export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead {
-  const { result, history, logs, cause, explained } = input;
+  const { history, cause, explained } = input;
   const conclusion = cause?.conclusion ?? [];
-  const run = explained ?? { ...result, history, logs };
-  const witness = conclusion.length === 0 ? null : explainedWitness(run, cause?.anomaly, explain);
-  if (witness === null) {
+  const witness = explainedWitness(input, explain);
+  // `explain` prefers a violation inside a node, which is closer to the bug, but a reader needs its effect first.
+  if (witness === null || (witness.origin === 'node' && own.witness?.origin === 'client')) {
     const nodeStates = nodeStatesOf(own.nodeSpans, own.witness?.window ?? null);
-    return { conclusion: input.conclusion ?? [], witness: own.witness, nodeStates, isOfAnotherRun: false };
+    return {
+      conclusion: input.conclusion ?? [],
+      witness: own.witness,
+      nodeStates,
+      isOfAnotherRun: false,
+      deferred: witness === null ? [] : conclusion,
+    };
   }
-  const endMs = Math.max(lastOpMs(run.history), witness.window?.untilMs ?? 0);
+  const endMs = Math.max(lastOpMs(explained?.history ?? history), witness.window?.untilMs ?? 0);
   const spans = explained === undefined ? own.nodeSpans : spansOfRun(explained, endMs);
   const nodeStates = nodeStatesOf(spans, witness.window);
   return { conclusion, witness, nodeStates, isOfAnotherRun: explained !== undefined };
@@ -47,13 +55,16 @@ export function spansOfRun(run: ExplainedRun, endMs: number): NodeSpan[] {
   return nodeSpansOf({ ...run, exits, endMs });
 }
 
-/** The witness of the anomaly with this message, or else of the most severe one. */
-function explainedWitness(run: ExplainedRun, message: string | undefined, explain: Explain): Witness | null {
+/** The witness of the anomaly that `explain` followed. If it did not store which, that is the most severe. */
+export function explainedWitness(input: ReportInput, explain: Explain): Witness | null {
+  const { result, history, logs, cause, explained } = input;
+  if (!cause?.conclusion?.length) return null;
+  const run = explained ?? { ...result, history, logs };
   const found = run.results
     .filter(({ valid }) => valid === false)
     .flatMap((check) =>
       check.anomalies.map((anomaly) => ({ check, anomaly, type: anomaly.type, ...anomalyTraits(anomaly) })),
     );
-  const chosen = found.find(({ anomaly }) => anomaly.message === message) ?? bySeverity(found)[0];
+  const chosen = found.find(({ anomaly }) => anomaly.message === cause.anomaly) ?? bySeverity(found)[0];
   return chosen === undefined ? null : witnessOf(chosen.anomaly, { ...run, check: chosen.check, explain });
 }
