@@ -3,8 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
 import { pluginsOf } from '../../src/engine/shrink.ts';
+import { TRAITS } from '../../src/index.ts';
 import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { nodesOfScenario } from '../../src/rca/fewer-nodes.ts';
 import { dataPackets } from '../../src/rca/steps/diagram.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { runStepLines } from '../../src/text/explain/steps.ts';
@@ -99,6 +102,20 @@ it('are of all nodes: a target with roles is not shrunk to fewer', async () => {
   expect(await pluginsOf(reproduction, catalog)).toMatchObject({ hasFixedNodes: true });
   const scenario = await resolveScenario({ target: 'raft' }, catalog);
   expect(await pluginsOf({ scenario }, catalog)).toMatchObject({ hasFixedNodes: false });
+});
+
+it('end at the exit of a node, but go on during an outage', () => {
+  const { atMs } = stepWith('{"put":"0","value":7}');
+  const lastMs = (traits) => {
+    const anomaly = { type: 'own', message: '', ops: [], atNs: Math.round(atMs * 1e6), ...traits };
+    const { steps } = stepsOfReplay(
+      { ...replay, anomaly, witness: [] },
+      nodesOfScenario(reproduction.scenario),
+    );
+    return steps.findLast(({ isRoutine }) => !isRoutine).atMs;
+  };
+  expect(lastMs(TRAITS.exit)).toBe(atMs);
+  expect(lastMs(TRAITS.outage)).toBeGreaterThan(atMs);
 });
 
 it('tell a heal from its fault', () => {

@@ -4,6 +4,7 @@ import { NONE } from '../../core/history/history.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import { STATE_INVARIANTS } from '../../core/state-invariant.ts';
+import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { citedOperations } from '../../core/verdict/cited-operations.ts';
 import { changed } from '../../rca/change.ts';
 import { evidenceOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
@@ -68,7 +69,8 @@ export function stepsOfReplay(
 function endNsOf({ history, witness, anomaly, results }: ObservedReplay): number | undefined {
   if (anomaly === undefined || (anomaly.atNs === undefined && witness.length === 0)) return undefined;
   const invariants = results.find(({ checker }) => checker === STATE_INVARIANTS);
-  if (witness.length === 0 && invariants?.anomalies.includes(anomaly)) return anomaly.atNs;
+  const isInstant = invariants?.anomalies.includes(anomaly) || anomalyTraits(anomaly).symptom === 'exit';
+  if (witness.length === 0 && isInstant) return anomaly.atNs;
   const entries = witness.flatMap((index) => [index, history.pairOf(index)]);
   const lastClient = Array.from({ length: history.length }, (_, i) => i).findLast((i) => history.isClient(i));
   const indices = witness.length === 0 || entries.includes(NONE) ? [lastClient ?? NONE] : entries;
