@@ -5,6 +5,7 @@
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { isStepFault } from '../core/faults/protocol-step.ts';
+import { isClientErrorLine } from '../core/harness-lines.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
@@ -26,8 +27,6 @@ const BEFORE_MS = 2000;
 const LINES_MAX = 24;
 const TEXT_LENGTH_MAX = 110;
 const TIMESTAMP_PREFIX = /^.{0,30}?\d\d:\d\d:\d\d[.,\d]*(Z| UTC)?\]?\s+/;
-/** faultline logs the errors that clients get; the history has them too. */
-const CLIENT_ERROR = '"name":"client-error"';
 
 /** From the first invocation of the witness to its last completion; the whole run if it has no time. */
 export function periodOf(history: History, { ops, atNs }: Anomaly): { fromMs: number; untilMs: number } {
@@ -59,7 +58,7 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
     ...(others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near).flatMap(faultRows),
     ...logRows(
       distinctiveLines(
-        logs.filter(({ text }) => !text.includes(CLIENT_ERROR)).flatMap(readableAssertions),
+        logs.filter(({ text }) => !isClientErrorLine(text)).flatMap(readableAssertions),
         others,
       ).filter(isInPeriod),
     ),

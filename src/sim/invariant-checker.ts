@@ -165,7 +165,7 @@ export class InvariantChecker implements WorldObserver {
       // It is dated at the end of the run, which is as long as a reproduction has to be.
       const wait = `even ${SETTLE_S} s later, without faults or clients`;
       for (const each of reports.flat())
-        this.#record({ ...each, message: `${wait}, ${each.message}` }, endNs);
+        this.#record({ ...each, message: `${wait}, ${each.message}` }, endNs, true);
       for (const check of this.#hooks.atEnd)
         for (const each of this.#collect(check)) this.#record(each, endNs);
       done();
@@ -190,7 +190,7 @@ export class InvariantChecker implements WorldObserver {
     else this.#provisional.push(violation);
   }
 
-  #record(violation: InvariantViolation, atNs = this.#world.nowNs): void {
+  #record(violation: InvariantViolation, atNs = this.#world.nowNs, isEventual = false): void {
     if (this.#violations.has(violation.invariant)) return;
     const { actor, eventCount } = this.#world;
     const { invariant, message, nodes = this.#world.nodes.filter((id) => id === actor) } = violation;
@@ -201,7 +201,7 @@ export class InvariantChecker implements WorldObserver {
       message: `${invariant} violated ${datedText({ text: message, time: invariantTime(atNs), nodes: involved })}`,
       ops: [],
       atNs,
-      detail: { invariantText: message, nodes: involved, turn: eventCount, ...this.#received() },
+      detail: { invariantText: message, nodes: involved, isEventual, turn: eventCount, ...this.#received() },
     });
   }
 

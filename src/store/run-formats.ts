@@ -383,7 +383,15 @@ const explanation = v.object({
   suspects: v.optional(v.array(v.object({ name: string, place: string, evidence: string, source: strings }))),
   basis: v.optional(string),
   advice: v.optional(strings),
-  firstViolation: v.nullish(v.object({ kind: string, type: string, message: string, steps: strings })),
+  firstViolation: v.nullish(
+    v.object({
+      kind: string,
+      type: string,
+      message: string,
+      steps: strings,
+      invariant: v.optional(v.object({ text: string, time: string, nodes: strings })),
+    }),
+  ),
   reproduce: v.optional(string),
 });
 

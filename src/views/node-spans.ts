@@ -16,6 +16,10 @@ export interface NodeSpan {
   readonly untilMs: number;
   readonly kind: NodeSpanKind;
   readonly label: string;
+  /** The group in which the node has this role, if it runs several. */
+  readonly group?: string | undefined;
+  /** The term of the role, in digits, because it may exceed a safe integer. */
+  readonly term?: string | undefined;
 }
 
 const GROUP_CHARS_MAX = 40;
@@ -223,13 +227,9 @@ function rolesOf({ logs, endMs }: NodeSources): NodeSpan[] {
     if (role === 'leader') spans.push(...endCandidates(open, { group, atMs }));
     if (role !== 'leader' && role !== 'candidate') continue;
     const term = /"term":(\d{1,20})/.exec(text)?.[1];
-    const what = [
-      role,
-      group.replace(/-$/, '').slice(0, GROUP_CHARS_MAX),
-      term === undefined ? '' : `term ${term}`,
-    ];
-    const label = what.filter((word) => word !== '').join(' ');
-    open.set(key, { node, fromMs: atMs, untilMs: endMs, kind: role, label });
+    const name = group.replace(/-$/, '').slice(0, GROUP_CHARS_MAX) || undefined;
+    const label = [role, name, term && `term ${term}`].filter(Boolean).join(' ');
+    open.set(key, { node, fromMs: atMs, untilMs: endMs, kind: role, label, group: name, term });
   }
   return [...spans, ...open.values()];
 }

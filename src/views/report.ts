@@ -73,6 +73,8 @@ export interface FirstViolation {
   readonly message: string;
   readonly steps: readonly string[];
   readonly atMs: number;
+  /** The parts of an invariant's message. Explanations of earlier releases lack them. */
+  readonly invariant?: { readonly text: string; readonly time: string; readonly nodes: readonly string[] };
 }
 
 /** A suspect function of the target. */

@@ -5,9 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import stepNemesis from '../../nemeses/step.ts';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { expectTrueStory } from '../../reports/testing/conclusion/true-story.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { observe, stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
 import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { storyOf } from '../../src/rca/conclusion/story.ts';
 import { truncations } from '../../src/rca/focus-on-witness.ts';
 import { shrink } from '../../src/rca/shrink.ts';
 import { timelineOf } from '../../src/rca/timeline.ts';
@@ -150,14 +152,16 @@ describe('the explanation of a run with many step faults', () => {
     );
     expect(sentences.join(' ')).toMatch(/connection reset at \S+ s \((not confirmed|also unconfirmed)/);
     expectTrueConclusion(sentences, given);
-    for (const [truth, lie] of [
-      ['for "add 3"', 'for "read"'],
-      ["he reply to front-1's", "he reply to front-2's"],
-      [/reset at \S+ s/g, 'reset at 0.640 s'],
-    ]) {
-      const lies = sentences.map((each) => each.replaceAll(truth, lie));
-      expect(() => expectTrueConclusion(lies, given), lie).toThrow(/is false/);
-    }
+    const story = storyOf(given);
+    const fact = story.facts.find(({ ownHit }) => ownHit !== undefined);
+    for (const lie of [
+      { ownHit: { ...fact.ownHit, operation: given.anomaly.ops.at(-1) } },
+      { ownHit: { ...fact.ownHit, hit: { ...fact.ownHit.hit, node: 'front-2' } } },
+      { atMs: 640 },
+    ])
+      expect(() => expectTrueStory({ ...story, facts: [{ ...fact, ...lie }] }, given)).toThrow(
+        `"${Object.keys(lie)}" is false`,
+      );
   });
 
   it('drops the idle faults and the unrelated ones in one trial', async () => {

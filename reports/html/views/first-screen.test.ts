@@ -23,6 +23,7 @@ const leader = (node: string, term: number, fromMs: number, untilMs: number): No
   untilMs,
   kind: 'leader',
   label: `leader term ${term}`,
+  term: String(term),
 });
 
 describe('the period of an anomaly', () => {

@@ -44,8 +44,9 @@ function mergedOf(spans: readonly NodeSpan[]): NodeSpan[] {
 }
 
 /** `n1: leader of metadata in term 3 from 1.000 s to 2.000 s` */
-function stateText({ node, label, fromMs, untilMs }: NodeSpan): string {
-  const state = label.replace(/^leader (?!term \d+$)/, 'leader of ').replace(/ term \d+$/, ' in$&');
+function stateText({ node, kind, label, group, term, fromMs, untilMs }: NodeSpan): string {
+  const role = [group && `of ${group}`, term && `in term ${term}`].filter(Boolean);
+  const state = role.length === 0 ? label : [kind, ...role].join(' ');
   return `${node}: ${state} ${periodText(fromMs, untilMs)}`;
 }
 
@@ -54,28 +55,24 @@ function sameTermOf(spans: readonly NodeSpan[], { untilMs }: Window): string | n
   const latest = new Map<string, NodeSpan>();
   let found: string | null = null;
   for (const span of spans) {
-    if (span.kind !== 'leader' || span.fromMs > untilMs || !/ term \d+$/.test(span.label)) continue;
+    if (span.kind !== 'leader' || span.fromMs > untilMs || span.term === undefined) continue;
     const other = latest.get(span.label);
     latest.set(span.label, span);
     if (other === undefined || other.node === span.node) continue;
     const both = [other, span].map(({ node, fromMs }) => `${node} (from ${momentText(fromMs)})`);
-    found = `Two leaders in ${span.label.replace('leader ', '')}: ${both.join(' and ')}`;
+    found = `Two leaders in ${span.group ? `${span.group} ` : ''}term ${span.term}: ${both.join(' and ')}`;
   }
   return found;
 }
 
-/** Labels are `leader`, the group where there are several, and the term. */
 function overlapOf(spans: readonly NodeSpan[], window: Window): string | null {
   const leaders = spans.filter(({ kind }) => kind === 'leader');
-  const groupOf = ({ label }: NodeSpan) => label.replace(/ term \d+$/, '');
-  const termOf = (span: NodeSpan) => span.label.slice(groupOf(span).length + 1);
   for (const [i, a] of leaders.entries()) {
     for (const b of leaders.slice(i + 1)) {
       const fromMs = Math.max(a.fromMs, b.fromMs);
       const untilMs = Math.min(a.untilMs, b.untilMs, window.untilMs);
-      if (a.node === b.node || groupOf(a) !== groupOf(b) || Math.max(fromMs, window.fromMs) >= untilMs)
-        continue;
-      const both = [a, b].map((span) => `${span.node} (${termOf(span) || 'term unknown'})`).join(' and ');
+      if (a.node === b.node || a.group !== b.group || Math.max(fromMs, window.fromMs) >= untilMs) continue;
+      const both = [a, b].map((span) => `${span.node} (term ${span.term ?? 'unknown'})`).join(' and ');
       return `Two leaders from ${momentText(fromMs)}: ${both}`;
     }
   }

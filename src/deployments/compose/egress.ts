@@ -1,6 +1,7 @@
 /** Decides and reports the connections that leave a run, for Compose and for Kubernetes. */
 
 import { BadInputError, messageOf } from '../../core/errors.ts';
+import { noteLine } from '../../core/harness-lines.ts';
 import {
   describeConnections,
   type EgressEvidence,
@@ -83,7 +84,7 @@ export class Egress {
     );
     const verb = outcome === 'blocked' ? outcome : 'allowed';
     const text = `${verb} ${describeConnections([contacted])}`;
-    this.#spec.events.onLog(source, `faultline: ${text}`);
+    this.#spec.events.onLog(source, noteLine(text));
     if (earlier !== undefined) return;
     const count = ++this.#warnings[verb];
     if (count <= WARNINGS_MAX) this.#spec.onWarning?.(text);

@@ -1,9 +1,15 @@
 /** The selection and the wording of conclusions. The oracle checks each one against its run as well. */
 import { describe, expect, it } from 'vitest';
+import { historyOf } from '../../../checkers/testing/history.ts';
 import { expectTrueConclusion } from '../../../reports/testing/conclusion/true-conclusion.ts';
+import { expectTrueStory } from '../../../reports/testing/conclusion/true-story.ts';
 import { Catalog } from '../../catalog.ts';
+import { clientErrorLine, noteLine } from '../../core/harness-lines.ts';
 import { History } from '../../core/history/history.ts';
 import { conclusionOf, conclusionOfRun } from './conclusion.ts';
+import { storyOf } from './story.ts';
+import { cutOf } from './wording/links.ts';
+import { leadingSentences } from './wording/sentences.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 const links = (text) => text.split(' ').map(([from, to]) => [`n${from}`, `n${to}`]);
@@ -82,33 +88,77 @@ describe('a deposed leader that serves a read', () => {
   });
 
   it.each([
-    ['0.500', '0.600'],
-    ['the leader n2', 'n3'],
-    ['n1 was', 'n3 was'],
-    ['while n2', 'while n3'],
-    ['write 3', 'write 4'],
-    ['n2 answered', 'n1 answered'],
-    ['value 1', 'value 3'],
-  ])('fails the oracle if "%s" becomes "%s"', (right, wrong) => {
-    const sentences = conclusionOf(input).map((each) => each.replace(right, wrong));
-    expect(() => expectTrueConclusion(sentences, input)).toThrow('is false');
+    ['fault', 'atMs', 600],
+    ['fault', 'leader', 'n3'],
+    ['fault', 'victims', ['n3']],
+    ['fault', 'value', { links: links('21') }],
+    ['fault', 'lastedMs', 6500],
+    ['fault', 'isConfirmed', false],
+    ['fault', 'file', { path: 'wal' }],
+    ['election', 'node', 'n3'],
+    ['election', 'rival', 'n3'],
+    ['operation', 'op', 0],
+    ['operation', 'atMs', 4900],
+    ['operation', 'retry', 4],
+    ['operation', 'isRetried', true],
+    ['operation', 'missed', {}],
+  ])('fails the oracle if its %s has a wrong %s', (kind, field, wrong) => {
+    const story = storyOf(input);
+    const facts = story.facts.map((fact) => (fact.kind === kind ? { ...fact, [field]: wrong } : fact));
+    expect(() => expectTrueStory({ ...story, facts }, input)).toThrow(`"${field}" is false`);
+  });
+
+  it('fails the oracle with a claim that the run does not bear out, or without its fault', () => {
+    const story = storyOf(input);
+    for (const [field, told, run] of [
+      ['node', { response: { ...story.response, node: 'n1' } }, {}],
+      ['isLocal', {}, { messages: [{ ...blocked, arrivesNs: 5996e6 }] }],
+      ['isConfirmed', {}, { isMinimal: false }],
+      ['candidates', { facts: story.facts.slice(1) }, {}],
+    ])
+      expect(() => expectTrueStory({ ...story, ...told }, { ...input, ...run })).toThrow(
+        `"${field}" is false`,
+      );
   });
 });
 
 describe('the words for a fault', () => {
   const link = { links: links('21') };
+  const step = (action, value, hit) => ({
+    ...fault('step', `${action}-step`, value, {
+      firstHit: { node: 'n2', step: 'COMMIT', atMs: 550, ...hit },
+    }),
+    kind: 'step',
+    variant: action,
+  });
+  const drop = (text, port) => fault('drop', 'start-drop', { links: links(text), port });
+  const actions = [
+    { kind: 'file', node: 'n2', call: 'write', paths: ['db'], data: Buffer.from('SQLite format 3\0') },
+  ];
   const cases = [
-    ['API became unreachable', fault('api', 'break-api', { mode: 'unreachable' })],
-    ["n2's clock jumped 4 s back", fault('clock', 'bump-clock', { offsetMs: -4000 })],
-    ['back and forth by 3 min', fault('clock', 'strobe-clock', { offsetMs: 180_000 })],
-    ['began to run 10% fast', fault('clock', 'drift-clock', { ratio: 0.1 })],
-    ["n2's CPU was throttled", fault('cpu', 'throttle-cpu')],
     [
-      'by 0.700 s, just before the file operation "rename a"',
+      'The Kubernetes API became unreachable at 0.500 s for 200 ms.',
+      fault('api', 'break-api', { mode: 'unreachable' }),
+    ],
+    [
+      "n2's clock jumped 4 s back at 0.500 s (reset after 200 ms).",
+      fault('clock', 'bump-clock', { offsetMs: -4000 }),
+    ],
+    [
+      "n2's clock began to jump back and forth by 3 min at 0.500 s (reset after 200 ms).",
+      fault('clock', 'strobe-clock', { offsetMs: 180_000 }),
+    ],
+    [
+      "n2's clock began to run 10% fast at 0.500 s (reset after 200 ms).",
+      fault('clock', 'drift-clock', { ratio: 0.1 }),
+    ],
+    ["n2's CPU was throttled at 0.500 s for 200 ms.", fault('cpu', 'throttle-cpu')],
+    [
+      'n2 lost power by 0.700 s, just before the file operation "rename a".',
       fault('crash-point', 'crash-at', {}, { crashed: ['n2'], crashedBefore: { n2: 'rename a' } }),
     ],
     [
-      'just before the file operation "sync old logs"',
+      'n2 lost power by 0.700 s, just before the file operation "sync old logs".',
       fault(
         'crash-point',
         'crash-at',
@@ -117,53 +167,139 @@ describe('the words for a fault', () => {
       ),
     ],
     [
-      'just before the file operation "sync the data directory"',
+      'n2 lost power by 0.700 s, just before the file operation "sync the data directory".',
       fault('crash-point', 'crash-at', {}, { crashed: ['n2'], crashedBefore: { n2: 'sync-folder' } }),
     ],
-    ['Clients of n2 disconnected', fault('disconnect', 'start-disconnect')],
-    ['(flipped bits)', fault('disk-corrupt', 'corrupt-disk', { damage: 'flip' })],
-    ['Disk syncs on n2 failed', fault('disk-error', 'fail-disk', { call: 'fsync' })],
-    ["n2's disk was full at 0.500 s for 200 ms", fault('disk-full', 'fill-disk')],
-    ['stalled by up to 2 s', fault('disk-slow', 'slow-disk', { stallMs: 2000 })],
-    ['DNS lookups on n2 failed', fault('dns', 'servfail')],
-    ['from n2 to n1 were silently dropped', fault('drop', 'start-drop', link)],
     [
-      'from n2 to n1 at 0.500 s for 200 ms (new ones were accepted and left silent)',
+      'Clients of n2 disconnected in mid-request at 0.500 s for 200 ms.',
+      fault('disconnect', 'start-disconnect'),
+    ],
+    [
+      'n2 was restarted with a corrupted disk at 0.500 s (flipped bits).',
+      fault('disk-corrupt', 'corrupt-disk', { damage: 'flip' }),
+    ],
+    [
+      'Disk syncs on n2 failed with EIO at 0.500 s for 200 ms.',
+      fault('disk-error', 'fail-disk', { call: 'fsync' }),
+    ],
+    ["n2's disk was full at 0.500 s for 200 ms.", fault('disk-full', 'fill-disk')],
+    [
+      'Disk syncs on n2 stalled by up to 2 s at 0.500 s for 200 ms.',
+      fault('disk-slow', 'slow-disk', { stallMs: 2000 }),
+    ],
+    ['DNS lookups on n2 failed at 0.500 s for 200 ms.', fault('dns', 'servfail')],
+    ['Connections from n2 to n1 were silently dropped at 0.500 s.', fault('drop', 'start-drop', link)],
+    [
+      'A proxy outage cut off connections from n2 to n1 at 0.500 s for 200 ms (new ' +
+        'ones were accepted and left silent).',
       fault('proxy', 'start-proxy-outage', { ...link, mode: 'silent' }, { connectionsAccepted: 1 }),
     ],
-    ['All three nodes were killed 2 ms later', kill(5002, nodes)],
-    ['n2 was killed', { ...kill(500), nodes }],
-    ["n2's disk was wiped", fault('lost-disk', 'lose-disk')],
-    ['n2 was asked to leave', fault('membership', 'remove-member')],
-    ['n2 ran into a memory limit', fault('memory', 'limit-memory')],
+    ['All three nodes were killed at 5.002 s.', kill(5002, nodes)],
+    ['n2 was killed at 0.500 s.', { ...kill(500), nodes }],
+    ["n2's disk was wiped at 0.500 s.", fault('lost-disk', 'lose-disk')],
+    ['n2 was asked to leave the cluster at 0.500 s.', fault('membership', 'remove-member')],
+    ['n2 ran into a memory limit at 0.500 s for 200 ms.', fault('memory', 'limit-memory')],
     [
-      '80 ms of delay to messages from n2 to n1',
+      'The network added 80 ms of delay to messages from n2 to n1 at 0.500 s for 200 ms.',
       fault('packet', 'start-packet', { ...link, shape: { delayMs: 80 } }),
     ],
-    ['one-way partition blocked messages from the other nodes to n2', partition('12 32')],
-    ['A partition blocked messages from n2 to the other nodes', partition('21 23 12')],
-    ['n2 was paused', fault('pause', 'pause')],
-    ['n2 was paused at 5.007 s', fault('pause', 'pause', {}, {}, 5007)],
-    ['n2 was killed at 5.007 s', kill(5007)],
-    ["n2's pod was deleted", fault('pod-delete', 'delete-pod')],
-    ["n2's pod was evicted", fault('pod-evict', 'evict-pod')],
-    ["A rollout began to replace n2's pod", fault('rollout', 'start-rollout')],
-    ['Pods went into a crash loop', fault('pods', 'break-pods', { mode: 'flapping' })],
-    ['erased 9 bytes not yet synced', fault('power', 'cut-power', {}, { unsyncedBytesLost: 9 })],
-    ['before its response', fault('reset', 'reset-responses', link)],
-    ['killed after the grace period', fault('restart', 'terminate', {}, { killedAfterGrace: ['n2'] })],
     [
-      `reply to n2's "COMMIT" was lost in a connection reset`,
-      fault('step', 'reset-step', { at: 'reply' }, { firstHit: { node: 'n2', step: 'COMMIT', atMs: 500 } }),
+      'A one-way partition blocked messages from the other nodes to n2 at 0.500 s for 200 ms.',
+      partition('12 32'),
     ],
-    ['an upgrade (v1 to v2)', fault('upgrade', 'upgrade', {}, { version: { n2: 'v1 to v2' } })],
-    ['Watch events were dropped', fault('watch', 'break-watch', { mode: 'dropped' })],
-    ['The fault "flush" was injected on n2', fault('cache', 'flush')],
-    ['(no effect was observed)', { ...kill(500), effectCount: 0 }],
+    ['A partition blocked messages from n2 to the other nodes at 0.500 s for 200 ms.', partition('21 23 12')],
+    ['n2 was paused at 0.500 s for 200 ms.', fault('pause', 'pause')],
+    ["n2's pod was deleted at 0.500 s.", fault('pod-delete', 'delete-pod')],
+    ["n2's pod was evicted at 0.500 s.", fault('pod-evict', 'evict-pod')],
+    ["A rollout began to replace n2's pod at 0.500 s.", fault('rollout', 'start-rollout')],
+    ['Pods went into a crash loop at 0.500 s for 200 ms.', fault('pods', 'break-pods', { mode: 'flapping' })],
+    [
+      'n2 lost power at 0.500 s, which erased 9 bytes not yet synced to disk.',
+      fault('power', 'cut-power', {}, { unsyncedBytesLost: 9 }),
+    ],
+    [
+      'Connections from n2 to n1 were reset after a request and before its response at ' +
+        '0.500 s for 200 ms.',
+      fault('reset', 'reset-responses', link),
+    ],
+    [
+      'n2 was asked to shut down at 0.500 s and killed after the grace period.',
+      fault('restart', 'terminate', {}, { killedAfterGrace: ['n2'] }),
+    ],
+    [`The reply to n2's "COMMIT" was lost in a connection reset at 0.550 s.`, step('reset', { at: 'reply' })],
+    [
+      `n2's "COMMIT" was lost when the connection was closed at 0.550 s (2 other connections ended too).`,
+      step('close', {}, { othersEnded: 2 }),
+    ],
+    [
+      `The connection was reset at 0.550 s, 3 bytes past the start of the reply to n2's "COMMIT".`,
+      step('cut', { at: 'reply', ending: 'reset' }, { keptBytes: 3 }),
+    ],
+    [
+      `n2's "COMMIT" after a reconnection was delayed by 80 ms at 0.550 s.`,
+      step('hold', { durationMs: 80, phase: 'recovery' }),
+    ],
+    [
+      `A pause of 150 ms stopped n2 at 0.550 s, during a client's "COMMIT" to n2.`,
+      step('pause', { durationMs: 900 }, { isFromClient: true }),
+    ],
+    [
+      'n2 was killed at 0.550 s, just after it replied to "COMMIT".',
+      step('kill', { at: 'reply' }, { isFromClient: true }),
+    ],
+    ['n2 was killed at 0.550 s, just before it received "COMMIT".', step('kill', {}, { isFromClient: true })],
+    ['n2 was killed at 0.550 s, just after its "COMMIT" was processed.', step('kill', { at: 'reply' })],
+    [
+      'n2 was killed at 0.550 s, just before its "COMMIT" was processed (the first of 3 times).',
+      { ...step('kill', {}), effectCount: 3 },
+    ],
+    ['Connections between n1 and n2 on port 80 were silently dropped at 0.500 s.', drop('12 21', 80)],
+    ['Connections from n1 to n2 and from n2 to n3 were silently dropped at 0.500 s.', drop('12 23')],
+    ['Connections on 4 links among all three nodes were silently dropped at 0.500 s.', drop('12 21 23 31')],
+    ['n2 was killed at 0.500 s and restarted.', fault('kill', 'kill', {}, { started: ['n2'] })],
+    [
+      "n2's clock jumped 30 ms ahead at 0.500 s (reset after 200 ms).",
+      fault('clock', 'bump-clock', { offsetMs: 30 }),
+    ],
+    [
+      "n2's clock began to run 50% slow at 0.500 s (reset after 200 ms).",
+      fault('clock', 'drift-clock', { ratio: -0.5 }),
+    ],
+    [
+      'The network added 5 ms of jitter and 20% loss to messages from n2 to n1 at 0.500 s for 200 ms.',
+      fault('packet', 'start-packet', { ...link, shape: { jitterMs: 5, lossRatio: 0.2 } }),
+    ],
+    [
+      `n2 was killed by 0.700 s, just before the file operation "sync SQLite's database db".`,
+      fault(
+        'crash-point',
+        'crash-at',
+        { crash: 'kill' },
+        { crashed: ['n2'], crashedBefore: { n2: 'sync-file db' } },
+      ),
+    ],
+    [
+      "n2 was restarted with a corrupted disk at 0.500 s (flipped bits: SQLite's database db).",
+      fault('disk-corrupt', 'corrupt-disk', { damage: 'flip' }, { damaged: { n2: { file: 'db' } } }),
+    ],
+    [
+      'n2 was stopped for an upgrade (v1 to v2) at 0.500 s.',
+      fault('upgrade', 'upgrade', {}, { version: { n2: 'v1 to v2' } }),
+    ],
+    ['Watch events were dropped at 0.500 s for 200 ms.', fault('watch', 'break-watch', { mode: 'dropped' })],
+    ['The fault "flush" was injected on n2 at 0.500 s for 200 ms.', fault('cache', 'flush')],
+    [
+      'The fault "kill" was injected on n2 at 0.500 s (no effect was observed).',
+      { ...kill(500), effectCount: 0 },
+    ],
   ];
 
   it.each(cases)('are "%s"', (words, record) => {
-    expect(conclusionText(staleRead([record], { isMinimal: true }))).toContain(words);
+    const input = staleRead([record], { isMinimal: true, actions });
+    const story = storyOf(input);
+    expectTrueStory(story, input);
+    const facts = story.facts.filter(({ kind }) => kind === 'fault');
+    expect(leadingSentences({ ...story, facts }, input).join(' ')).toBe(words);
   });
 
   it('exist for every bundled nemesis', () => {
@@ -172,14 +308,75 @@ describe('the words for a fault', () => {
     );
   });
 
-  it('are true for every set of links between three nodes', () => {
+  it('rest on a true cut for every set of links between three nodes', () => {
     for (let mask = 1; mask < 64; mask++) {
-      const text = ['12', '21', '13', '31', '23', '32'].filter((_, i) => mask & (1 << i)).join(' ');
-      expect(conclusionText(staleRead([partition(text)]))).toContain('partition');
-      expect(conclusionText(staleRead([fault('drop', 'start-drop', { links: links(text) })]))).toContain(
-        'dropped',
+      const all = links(['12', '21', '13', '31', '23', '32'].filter((_, i) => mask & (1 << i)).join(' '));
+      expect(conclusionText(staleRead([fault('partition', 'start-partition', { links: all })]))).toContain(
+        'partition',
       );
+      const cut = cutOf(all);
+      if (cut === undefined) continue;
+      const forth = cut.senders.flatMap((from) => cut.receivers.map((to) => [from, to]));
+      const back = all.filter(([from, to]) => cut.receivers.includes(from) && cut.senders.includes(to));
+      expect([...forth, ...back].sort()).toEqual(all.toSorted());
+      expect(cut.reverse).toBe({ 0: 'none', [forth.length]: 'all' }[back.length] ?? 'some');
     }
+  });
+});
+
+describe('the words for other facts', () => {
+  const history = historyOf([
+    { process: 0, f: 'write', value: 3, key: 7, node: 'n1', fromMs: 0, toMs: 1 },
+    { process: 1, f: 'add', value: 4, node: 'n2', fromMs: 2, toMs: 3, outcome: 'fail' },
+    { process: 2, f: 'add', value: 5, fromMs: 4, toMs: 5, outcome: 'info', error: 'timeout' },
+    { process: 3, f: 'put', value: { a: 1 }, fromMs: 6, toMs: 7, outcome: 'info', error: 'crash' },
+  ]);
+  const done = (op, more) => ({ kind: 'operation', atMs: 10, op, ...more });
+  const hit = (f, node) => ({
+    kind: 'fault',
+    atMs: 12,
+    record: fault(f, f),
+    victims: [node],
+    value: {},
+    isConfirmed: true,
+  });
+  const summary = (records, areNecessary) => ({ kind: 'faults', atMs: 100, records, areNecessary });
+
+  it.each([
+    [
+      'n1 acknowledged "write 3" on key 7 at 0.010 s. n1 was killed 2 ms later.',
+      [hit('kill', 'n1'), done(0)],
+    ],
+    [
+      'n1 acknowledged "write 3" on key 7 at 0.010 s. n2 was killed at 0.012 s.',
+      [hit('kill', 'n2'), done(0)],
+    ],
+    [
+      'n1 acknowledged "write 3" on key 7 at 0.010 s. n1 was paused at 0.012 s.',
+      [hit('pause', 'n1'), done(0)],
+    ],
+    [
+      'n1 was elected leader at 0.004 s. n1 acknowledged "write 3" on key 7, 6 ms later.',
+      [{ kind: 'election', atMs: 4, node: 'n1' }, done(0)],
+    ],
+    ['"add 4" at n2 failed at 0.010 s.', [done(2)]],
+    ['"add 5" timed out at 0.010 s and was sent again.', [done(4, { retry: 6 })]],
+    ['"put" (op 6) ended with an unknown outcome at 0.010 s.', [done(6)]],
+    [
+      '"write 3" on key 7 at n1 and "add 4" at n2 overlapped at 0.002 s.',
+      [{ kind: 'overlap', atMs: 2, ops: [0, 2] }],
+    ],
+    ['1 kill was injected at 0.100 s (whether it matters is not known).', [summary([kill(100)], false)]],
+    [
+      'This run needs 2 kills and 1 partition, injected between 0.100 s and 0.500 s, to fail.',
+      [summary([kill(100), kill(200), partition('12')], true)],
+    ],
+    [
+      'Before any fault, n1 exited.',
+      [{ kind: 'violation', atMs: 1, violation: { message: 'n1 exited' }, isBeforeFaults: true }],
+    ],
+  ])('are "%s"', (words, facts) => {
+    expect(leadingSentences({ facts, candidates: [] }, staleRead([], { history })).join(' ')).toBe(words);
   });
 });
 
@@ -238,26 +435,29 @@ describe('of many faults', () => {
 });
 
 describe('the last sentence', () => {
-  it('dates a liveness invariant from the end of the workload', () => {
+  it('dates a liveness invariant of an earlier release from the end of the workload', () => {
     const what = 'even 60 s later, without faults or clients, n2 is busy';
     const anomaly = { type: 'idle', message: `idle violated at 7.000 s on n2: ${what}`, ops: [], atNs: 7e9 };
     const input = staleRead([], { anomaly, results: [{ checker: 'invariants', anomalies: [anomaly] }] });
     expect(conclusionText(input)).toContain(`The workload ended at 7.000 s, but ${what} (violating idle).`);
   });
 
-  it('names the node of the last response, unless that is an audit of the whole state', () => {
-    const textFor = (value) => {
-      const read = { process: 0, f: 'read', node: 'n2' };
-      const history = History.of([
-        { ...read, type: 'invoke', value: null, timeNs: 1e9 },
-        { ...read, type: 'ok', value, timeNs: 2e9 },
-      ]);
-      return conclusionText(
-        staleRead([], { history, anomaly: { type: 'lost', message: 'it is lost', ops: [0] } }),
-      );
+  it('takes the parts of an invariant from its data, whatever its words are', () => {
+    const last = (invariantText, isEventual) => {
+      const message = `idle violated at 7.000 s on n2: ${invariantText}`;
+      const anomaly = {
+        type: 'idle',
+        message,
+        ops: [],
+        atNs: 7e9,
+        detail: { invariantText, nodes: ['n2'], isEventual },
+      };
+      return conclusionOf(staleRead([], { anomaly })).at(-1);
     };
-    expect(textFor(3)).toMatch(/It is lost \(n2 served "read" at 2.000 s\)\.$/);
-    expect(textFor([])).toMatch(/It is lost\.$/);
+    expect(last('n2 is busy', true)).toBe('The workload ended at 7.000 s, but n2 is busy (violating idle).');
+    expect(last('even 5 s later, a job runs', false)).toBe(
+      'At 7.000 s, even 5 s later, a job runs (violating idle on n2).',
+    );
   });
 });
 
@@ -276,15 +476,6 @@ describe('a fault that no experiment has confirmed', () => {
       /n2 was killed at 5.400 s[^(]* n3 was killed at 5.600 s \(not confirmed as the cause\)/,
     );
   });
-
-  it.each([' (not confirmed as the cause)', ' (also unconfirmed)'])(
-    'fails the oracle without "%s"',
-    (note) => {
-      const input = staleRead(faults);
-      const sentences = conclusionOf(input).map((each) => each.replace(note, ''));
-      expect(() => expectTrueConclusion(sentences, input)).toThrow('is false');
-    },
-  );
 });
 
 it('takes an equal operation for a retry, unless it is on a key', () => {
@@ -314,6 +505,17 @@ it('quotes a rare log line, but none of a kind that preceded the fault', () => {
   expect(conclusionText(staleRead([kill(500)], { logs }))).toContain(
     'n2 logged "truncated: to 5" at 0.800 s',
   );
+});
+
+it("quotes a program's line that mentions faultline, but no line of faultline", () => {
+  const textFor = (text) => conclusionText(staleRead([kill(500)], { logs: [line('n2', 800, text)] }));
+  expect(textFor('database faultline is corrupt')).toContain('logged');
+  for (const text of [
+    noteLine('it failed'),
+    clientErrorLine(1, 'lost'),
+    '{"antithesis_assert":{"id":"lost"}}',
+  ])
+    expect(textFor(text)).not.toContain('logged');
 });
 
 it('finds a retry and a late message in the steps', () => {

@@ -42,6 +42,13 @@ interface Dated<Kind extends string> {
   readonly atMs: number;
 }
 
+export interface FaultFile {
+  readonly path: string;
+  readonly call?: string;
+  /** What the file holds, if the recorded actions show that. */
+  readonly description: string | undefined;
+}
+
 export interface FaultFact extends Dated<'fault'> {
   readonly record: FaultRecord;
   /** The value of the operation that injected it, which has its links and its size. */
@@ -56,6 +63,8 @@ export interface FaultFact extends Dated<'fault'> {
   readonly lastedMs?: number | undefined;
   /** The fault happened at an unknown time up to `atMs`. */
   readonly isTimeBound?: boolean;
+  /** The file that it damaged, or the file operation that its crash prevented on every victim. */
+  readonly file?: FaultFile | undefined;
   /** Set if a step fault hit a request that an operation of the anomaly had caused. */
   readonly ownHit?: TracedHit & { readonly operationText: string };
 }
@@ -119,6 +128,8 @@ export interface LastResponse {
   readonly node: string;
   /** No message of that node reached another node during the operation. */
   readonly isLocal: boolean;
+  /** The linearizability checker has proved that this read returned an overwritten value. */
+  readonly isOldValue: boolean;
 }
 
 export interface Story {

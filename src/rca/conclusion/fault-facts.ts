@@ -5,10 +5,13 @@ import { firstHitOf } from '../../core/faults/protocol-step.ts';
 import type { History } from '../../core/history/history.ts';
 import { isHigher } from '../explain.ts';
 import { nodesOf } from '../planned-faults.ts';
+import { fileDescriber } from '../steps/database-files.ts';
 import {
   type ConclusionInput,
   type Election,
   type FaultFact,
+  type FaultFile,
+  fieldsOf,
   namesIn,
   type Story,
   type ViolationFact,
@@ -61,23 +64,27 @@ export function faultFacts(
   const records = injected.filter((each) => isMinimal || hasActed(each));
   if (records.length === 0) return { facts: [], candidates: [] };
   const all = records.map((record) => factOf(record, input, scope));
-  const withLeaders = (named: readonly FaultFact[]): FaultFact[] =>
-    named.map((fact) => ({ ...fact, leader: clues.leadership.soleLeaderAt(fact.atMs) }));
-  if (faults.length <= NAMED_MAX) return { facts: withLeaders(all), candidates: [] };
+  const withContext = (named: readonly FaultFact[]): FaultFact[] =>
+    named.map((fact) => ({
+      ...fact,
+      leader: clues.leadership.soleLeaderAt(fact.atMs),
+      file: affectedFile(fact, input),
+    }));
+  if (faults.length <= NAMED_MAX) return { facts: withContext(all), candidates: [] };
   const confirmed = all.filter(({ isConfirmed }) => isConfirmed);
   if (confirmed.length > 0 && confirmed.length <= NAMED_MAX)
-    return { facts: withLeaders(confirmed), candidates: [] };
+    return { facts: withContext(confirmed), candidates: [] };
   const summary = { kind: 'faults', atMs: records[0]!.atMs, records, areNecessary: isMinimal } as const;
   const own = ownHitFacts(all, input, scope).slice(0, NEAR_MAX);
   const named = own.length > 0 ? own : outstanding(all, input, scope, clues);
   // Every fault of a minimal run is necessary, so naming the last ones blames no innocent fault.
   if (isMinimal)
     return {
-      facts: [summary, ...withLeaders(named.length > 0 ? named : lastHits(all, scope))],
+      facts: [summary, ...withContext(named.length > 0 ? named : lastHits(all, scope))],
       candidates: [],
     };
   if (named.length === 0) return { facts: [summary], candidates: [] };
-  return { facts: withLeaders(named), candidates: records };
+  return { facts: withContext(named), candidates: records };
 }
 
 /** Whether the run passes without the fault, or significantly fewer reruns fail. */
@@ -176,6 +183,21 @@ function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): Faul
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const crashesMs = endsMsOf(victims, input).filter((ms) => ms >= atMs && ms <= untilMs);
   return { ...fact, atMs: crashesMs.at(-1) ?? untilMs, isTimeBound: new Set(crashesMs).size !== 1 };
+}
+
+function affectedFile(
+  { record: { evidence }, victims }: FaultFact,
+  { actions = [] }: ConclusionInput,
+): FaultFile | undefined {
+  const [node = ''] = victims;
+  const described = (path: string): FaultFile => ({ path, description: fileDescriber(actions)(node, path) });
+  const { file } = fieldsOf(fieldsOf(evidence.damaged)[node]);
+  if (typeof file === 'string') return described(file);
+  const [step, ...others] = new Set(victims.map((each) => fieldsOf(evidence.crashedBefore)[each]));
+  if (typeof step !== 'string' || others.length > 0) return undefined;
+  // The evidence of a crash point has the call and its path in one string, such as `sync-folder wal`.
+  const [call = '', ...words] = step.split(' ');
+  return { ...described(words.join(' ')), call };
 }
 
 /** When the processes of these nodes ended, in order. */

@@ -10,7 +10,7 @@ export class Leadership {
     const spans = logs.length === 0 ? [] : nodeSpansOf({ history, logs, faults, outages, endMs: Infinity });
     const terms = spans.filter(({ kind }) => kind === 'leader');
     // The leader of a named group, such as that of the metadata, need not lead what the witness used.
-    const isOneGroup = terms.every(({ label }) => /^leader( term \d+)?$/.test(label));
+    const isOneGroup = terms.every(({ group }) => group === undefined);
     this.#terms = isOneGroup ? terms : [];
   }
 

@@ -2,7 +2,13 @@
 import { type History, NONE } from '../../core/history/history.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
 import type { Step } from '../../views/steps.ts';
-import type { ConclusionInput, LastResponse, OperationFact, Overlap } from './facts.ts';
+import {
+  type ConclusionInput,
+  fieldsOf,
+  type LastResponse,
+  type OperationFact,
+  type Overlap,
+} from './facts.ts';
 import { endMsOf, type Scope, startMsOf } from './scope.ts';
 
 /** In a larger witness, no single operation stands out. */
@@ -62,7 +68,10 @@ export function lastResponse(input: ConclusionInput, scope: Scope): LastResponse
     ({ from, sentNs, arrivesNs }) =>
       from === node && arrivesNs !== null && sentNs >= fromNs && sentNs <= untilNs,
   );
-  return { op, node, isLocal: messages.length > 0 && !hasContact };
+  const { shape, last, unable } = fieldsOf(anomaly.detail);
+  const isOldValue =
+    shape === 'returned' && last === op && unable === undefined && history.accessAt(op) === 'read';
+  return { op, node, isLocal: messages.length > 0 && !hasContact, isOldValue };
 }
 
 /** Adds what the steps show about the messages of an acknowledged update. */

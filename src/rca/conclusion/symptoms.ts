@@ -1,5 +1,6 @@
 /** The first sign inside the system that something was wrong. It is usually close to the bug. */
 
+import { isHarnessLine } from '../../core/harness-lines.ts';
 import { logEventName } from '../../core/log-event-name.ts';
 import type { LogLine } from '../../core/log-line.ts';
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
@@ -13,8 +14,6 @@ const RARE_MAX = 3;
 const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncated|discard|lost|expired)/i;
 /** A conclusion takes elections and restarts from other evidence, and does not quote their lines. */
 const ROUTINE = /\b(became|voted|recovered|ready|start(ed|ing)|listening)\b/i;
-/** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
-const OF_HARNESS = /client-error|antithesis_|faultline/;
 
 /** The lines of one kind differ only in their values. */
 interface LineKind {
@@ -83,7 +82,7 @@ export function outageLogLine({ anomaly, logs }: ConclusionInput, scope: Scope):
 function kindsOf(lines: readonly LogLine[], nodes: readonly string[]): LineKind[] {
   const kinds = new Map<string, LineKind>();
   for (const line of lines) {
-    if (OF_HARNESS.test(line.text) || !nodes.includes(line.node)) continue;
+    if (isHarnessLine(line.text) || !nodes.includes(line.node)) continue;
     const name = logEventName(line.text);
     const kind = kinds.get(name) ?? { first: { kind: 'log', atMs: line.timeNs / 1e6, line }, count: 0 };
     kind.count++;

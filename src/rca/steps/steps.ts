@@ -1,5 +1,6 @@
 /** Turns the actions of a simulated run into the steps that `explain` shows. */
 import type { FaultRecord } from '../../core/faults/faults.ts';
+import { isClientErrorLine } from '../../core/harness-lines.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import type { NodeHappening } from '../../core/node-event.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
@@ -168,7 +169,7 @@ function processSteps(action: ProgramAction, order: number, describeFile: FileDe
   switch (action.kind) {
     case 'log':
       return readableAssertions({ node, timeNs, text: action.text })
-        .filter(({ text }) => !text.includes('"name":"client-error"'))
+        .filter(({ text }) => !isClientErrorLine(text))
         .map(({ text }) => ({
           ...step,
           kind: 'log',

@@ -1,4 +1,6 @@
 /** The standard error of a node: logged up to a limit, and its last lines retained for error messages. */
+
+import { noteLine } from '../../core/harness-lines.ts';
 import { LineBuffer } from './line-buffer.ts';
 
 /** For all nodes of a run together. The report loads the logs into memory. */
@@ -38,7 +40,7 @@ export class NodeLog {
     if (this.#charsLeft < 0) return;
     this.#charsLeft -= line.length + LINE_OVERHEAD_CHARS;
     this.#write(
-      this.#charsLeft < 0 ? 'faultline: the log has reached its size limit; the rest is omitted' : line,
+      this.#charsLeft < 0 ? noteLine('the log has reached its size limit; the rest is omitted') : line,
     );
   }
 }

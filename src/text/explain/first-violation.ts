@@ -8,14 +8,15 @@ export function firstViolationOf(results: readonly CheckResult[]): FirstViolatio
   const first = firstViolation(results);
   if (first === undefined) return null;
   const { kind, type, message, steps = [], atNs } = first;
-  return { kind, type, message, steps, atMs: atNs / 1e6 };
+  const invariant = invariantParts(first);
+  return { kind, type, message, steps, atMs: atNs / 1e6, ...(invariant && { invariant }) };
 }
 
 /** Empty for an invariant whose message the conclusion already quotes in full. */
 export function violationLines(violation: FirstViolation | null, conclusion: readonly string[]): string[] {
   if (violation === null) return [];
   const { kind, type, message, steps } = violation;
-  const parts = kind === 'invariant' ? invariantParts(violation) : undefined;
+  const parts = kind === 'invariant' ? (violation.invariant ?? invariantParts(violation)) : undefined;
   if (parts !== undefined) {
     const isQuoted = conclusion.some((each) => each.includes(`${parts.text} (violating ${type}`));
     return isQuoted ? [] : [`First violated invariant, ${type}, ${datedText(parts)}`];

@@ -7,6 +7,7 @@ import type { AsyncClient, Client } from '../../../core/client.ts';
 import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
 import { assert, BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { clientErrorLine } from '../../../core/harness-lines.ts';
 import { withInstallAdvice } from '../../../core/install-advice.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { declaredTests } from '../../../target/declared-tests.ts';
@@ -219,7 +220,7 @@ export class ServerAccess {
   #onClientError(id: string, message: string): void {
     if (this.#clientErrors.has(message) || this.#clientErrors.size >= CLIENT_ERRORS_MAX) return;
     this.#clientErrors.add(message);
-    this.#options.onLog(id, JSON.stringify({ t: this.#clock.wallMs(), name: 'client-error', message }));
+    this.#options.onLog(id, clientErrorLine(this.#clock.wallMs(), message));
   }
 
   async #pollRoles(): Promise<void> {

@@ -30,9 +30,6 @@ const LOG_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;
 
-/** A liveness invariant is dated at the end of the workload, and its message starts with the wait since. */
-const AFTER_SETTLING = /^even \d+ s later, /;
-
 export function clauseOf(fact: Fact, previous: Fact | undefined, input: ConclusionInput): string {
   const { history, nodes } = input;
   const when = whenText(fact, isUnrelated(fact, previous, input) ? undefined : previous);
@@ -65,10 +62,10 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
 export function messageText(anomaly: Anomaly): string {
   const parts = invariantParts(anomaly);
   if (parts === undefined) return String(anomaly.message);
-  const { text, time, nodes } = parts;
+  const { text, time, nodes, isEventual } = parts;
   const what = text.replace(JSON_OBJECT, abridged);
   const where = what.includes(nodes.at(-1) ?? '') ? '' : ` on ${nodes.join(', ')}`;
-  const when = AFTER_SETTLING.test(what) ? `the workload ended at ${time}, but` : `at ${time},`;
+  const when = isEventual ? `the workload ended at ${time}, but` : `at ${time},`;
   return `${when} ${what} (violating ${anomaly.type}${where})`;
 }
 

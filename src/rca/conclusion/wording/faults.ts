@@ -101,23 +101,16 @@ function packet({ fact, nodes, value, during }: Parts): string | undefined {
 
 function crashPoint({ fact, value, evidence, who, was, when }: Parts): string | undefined {
   if (evidence.crashed === undefined) return undefined;
-  const steps = new Set(fact.victims.map((node) => fieldsOf(evidence.crashedBefore)[node]));
-  const [step] = steps;
+  const { call, path = '', description } = fact.file ?? {};
   const before =
-    steps.size === 1 && typeof step === 'string'
-      ? `, just before the file operation "${fileOperationText(step)}"`
-      : '';
+    call === undefined
+      ? ''
+      : `, just before the file operation "${preventedCallText({ call, path }, description)}"`;
   return `${who} ${value.crash === 'kill' ? `${was} killed` : 'lost power'} ${when}${before}`;
 }
 
-/** The evidence of a crash point has the call and its path in one string, such as `sync-folder wal`. */
-function fileOperationText(step: string): string {
-  const [call = '', ...words] = step.split(' ');
-  return preventedCallText({ call, path: words.join(' ') });
-}
-
-function corruption({ value, evidence, who, was, when }: Parts): string {
-  const { file } = fieldsOf(Object.values(fieldsOf(evidence.damaged))[0]);
+function corruption({ fact, value, who, was, when }: Parts): string {
+  const file = fact.file && namesIn([fact.file.description, fact.file.path]).join(' ');
   const facts = namesIn([DAMAGES[String(value.damage)], file]).join(': ');
   return `${who} ${was} restarted with a corrupted disk ${when}${facts && ` (${facts})`}`;
 }

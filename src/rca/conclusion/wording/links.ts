@@ -6,7 +6,7 @@ import { counted, listed, nodesText } from './phrases.ts';
 type Link = readonly [from: string, to: string];
 
 /** All links from the senders to the receivers. */
-interface Cut {
+export interface Cut {
   readonly senders: readonly string[];
   readonly receivers: readonly string[];
   /** How many of the links in the other direction are affected too. */
@@ -22,7 +22,7 @@ function linksOf({ value }: FaultFact): Link[] {
 }
 
 /** The cut that has all these links, in either direction, if there is one. */
-function cutOf(links: readonly Link[]): Cut | undefined {
+export function cutOf(links: readonly Link[]): Cut | undefined {
   const targets = new Map<string, Set<string>>();
   for (const [from, to] of links) targets.set(from, (targets.get(from) ?? new Set()).add(to));
   const cuts = [...targets.values()].flatMap(([...receivers]): Cut[] => {

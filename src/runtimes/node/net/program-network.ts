@@ -1,6 +1,7 @@
 /** What the network modules of one program share: its network stack, its send queue and name resolution. */
 import { isIP } from 'node:net';
 import type { DnsFailure } from '../../../core/cluster.ts';
+import { noteLine } from '../../../core/harness-lines.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
 import { DNS_ATTEMPTS, DNS_TIMEOUT_NS, type LookupLimits } from '../../../sim/kernel/net/resolver.ts';
@@ -90,7 +91,7 @@ export class ProgramNetwork {
     this.host
       .builtin<NodeJS.Process>('process')
       .stderr.write(
-        `faultline: ${JSON.stringify(name)} is not on the simulated network, which has only ${known}\n`,
+        noteLine(`${JSON.stringify(name)} is not on the simulated network, which has only ${known}\n`),
       );
   }
 }
