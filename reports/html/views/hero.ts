@@ -79,6 +79,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     headline,
     conclusion: sentences,
     isOfAnotherRun,
+    anomalyArgument: witness && quoted(String(witness.type)),
     explanation: deferred.map((each) => clip(each, SENTENCE_CHARS_MAX)),
     isRerun: result.traceHash === null,
     shrunkCommand: shrunkCommand === undefined ? null : commandPieces(shrunkCommand),

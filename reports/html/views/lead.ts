@@ -33,7 +33,7 @@ export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead 
   const { history, cause, explained } = input;
   const conclusion = cause?.conclusion ?? [];
   const witness = explainedWitness(input, explain);
-  // `explain` prefers a violation inside a node, which is closer to the bug, but a reader needs its effect first.
+  // A violation inside a node is closer to the bug, but a reader first needs to know its effect.
   if (witness === null || (witness.origin === 'node' && own.witness?.origin === 'client')) {
     const nodeStates = nodeStatesOf(own.nodeSpans, own.witness?.window ?? null);
     return {
