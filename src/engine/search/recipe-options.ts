@@ -126,8 +126,8 @@ function nemesisInTurn(
 }
 
 /** Broken connections stop no correct system. What they leak must add up, so they continue in an outage. */
-export function brokenConnections(draw: Draw): SeedOptions {
-  return aimedFaults([nemesisInTurn(draw, breaksConnections, 'connections')], draw);
+export function brokenConnections(kind: FaultKind): Recipe['options'] {
+  return (draw) => aimedFaults([nemesisInTurn(draw, ofKind(kind), 'connections')], draw);
 }
 
 /** These seeds have no crash, because a restart would free what the program has leaked. */

@@ -75,7 +75,8 @@ it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE))(
 it('gives each nemesis that is no crash a seed of its own', async () => {
   const scenarios = [
     ...(await sample(ON_SERVICE, 8, 'brief-faults', ALONE)),
-    ...(await sample(ON_SERVICE, 2, 'broken-connections', ALONE)),
+    ...(await sample(ON_SERVICE, 1, 'broken-connections', ALONE)),
+    ...(await sample(ON_SERVICE, 1, 'client-disconnects', ALONE)),
   ];
   expect(scenarios.map(({ nemeses }) => nemeses.join()).sort()).toEqual(
     'clock disconnect disk-full disk-slow drop packet partition pause reset restart'.split(' '),
