@@ -83,8 +83,8 @@ export type ActionDetail =
       readonly resumed?: readonly (number | undefined)[] | undefined;
     })
   | (Flow & { readonly kind: 'packet-lost' })
-  /** Without an error, the end's own program has closed it. */
-  | (Flow & { readonly kind: 'close'; readonly error?: string });
+  /** Without an error, the end's own program has closed it, possibly because the peer had done so. */
+  | (Flow & { readonly kind: 'close'; readonly error?: string; readonly followsPeer?: true });
 
 export type ProgramAction = ActionDetail & {
   readonly node: NodeId;

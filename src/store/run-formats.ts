@@ -371,6 +371,8 @@ const runSteps = v.object({
 const explanation = v.object({
   conclusion: v.optional(strings),
   simulatedRun: v.optional(string),
+  diagnosis: v.optional(v.looseObject({ stage: v.string(), defect: v.string() })),
+  originalConclusion: v.optional(strings),
   simulatedConclusion: v.optional(strings),
   anomaly: v.optional(string),
   steps: v.optional(runSteps),

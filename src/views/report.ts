@@ -33,6 +33,10 @@ export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
 export interface Cause {
   /** What happened, in at most three sentences. Missing in runs of older releases. */
   readonly conclusion?: readonly string[];
+  /** For a simulated service: the stage at which the failure began, and how that stage went wrong. */
+  readonly diagnosis?: { readonly stage: string; readonly defect: string };
+  /** The cause in the run before shrinking, if the shrunk run does not show that cause. */
+  readonly originalConclusion?: readonly string[];
   /** For a real run: the directory of a simulated run with the same anomaly, relative to its own. */
   readonly simulatedRun?: string;
   /** For a real run: the conclusion of that simulated run. */

@@ -54,7 +54,11 @@ export function deadFiles(project: Project): Violation[] {
       !isDeclaration(source, project) &&
       !(BY_TEXT.test(source.path) && isNamed(source, project)),
   );
-  const other = project.all.filter((source) => !source.isCode && !isNamed(source, project));
+  // Vitest finds a snapshot by the name of its test.
+  const snapshots = new Set(project.all.map(({ path }) => path.replace(/[^/]+$/, '__snapshots__/$&.snap')));
+  const other = project.all.filter(
+    (source) => !source.isCode && !snapshots.has(source.path) && !isNamed(source, project),
+  );
   return [...code, ...other].map((source) => ({
     file: source.path,
     line: 0,

@@ -48,7 +48,7 @@ it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
   const conclusion = conclusionOf(input);
   expectTrueConclusion(conclusion, input);
   expect(conclusion.join(' ')).toMatch(
-    /both got \d+ from `SELECT balance .*server\.mjs:29.*`UPDATE accounts .*server\.mjs:31\) overwrote/,
+    /^An update was lost.* got (\d+) from `SELECT .*server\.mjs:29.* got \1 .*`UPDATE .*server\.mjs:31/,
   );
 
   const user = new InProcessUser();

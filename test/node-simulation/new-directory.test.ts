@@ -51,7 +51,7 @@ it('the steps and the conclusion blame the parent, and not the directory that wa
   const input = { ...replay, logs: replay.lines, nodes: ['n1'] };
   const conclusion = conclusionOf(input);
   expectTrueConclusion(conclusion, input);
-  expect(conclusion[0]).toContain('but the directory data was new, and its parent was not synced');
+  expect(conclusion[1]).toContain('because the parent of the new directory data was not synced');
 });
 
 it('the directory is durable by default, because the first start has created it', async () => {

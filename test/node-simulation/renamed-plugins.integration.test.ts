@@ -106,6 +106,6 @@ it('renaming declared operations, anomalies and nemeses changes no stored fact a
   const facts = await storedFacts(MISLEADING);
   expect(facts.accesses).toEqual(Array(2).fill({ '<add>': 'write', '<read>': 'read' }));
   expect(facts.conclusion.join(' ')).toContain('was lost in a connection reset');
-  expect(facts.cause.join(' ')).toContain('store-1 executed both attempts');
+  expect(facts.cause.join(' ')).toContain('A write was made twice: store-1 executed');
   expect(facts).toEqual(await storedFacts(FITTING));
 });

@@ -141,11 +141,14 @@ describe('the explanation of a run with many step faults', () => {
     expect(texts.filter((text) => !/was (lost|delayed)/.test(text))).toEqual([]);
   });
 
-  it.each([
-    ['with a mechanism', 'read-too-high'],
-    ['without one', 'an-error'],
-  ])("names the fault that hit the witness's request as unconfirmed, %s", (_, type) => {
-    const given = { ...input, anomaly: { ...input.anomaly, type } };
+  it('names the lost reply among the steps of the cause', () => {
+    const sentences = conclusionOf(input);
+    expect(sentences[0]).toContain('for add 3 on key 0, but front-1 got no reply (the connection was reset)');
+    expectTrueConclusion(sentences, input);
+  });
+
+  it("names the fault that hit the witness's request as unconfirmed, if the cause is not known", () => {
+    const given = { ...input, anomaly: { ...input.anomaly, symptom: 'error' } };
     const sentences = conclusionOf(given);
     expect(sentences.join(' ')).toMatch(
       /reply to front-1's "POST [^"]*" for "add 3" on key 0 was lost in a connection reset/,

@@ -126,8 +126,8 @@ it('lead to the rename whose directory was not synced', () => {
   const input = { ...replay, logs: replay.lines, nodes: ['gateway-1', 'store-1'] };
   const [step, loss, outcome] = conclusionOf(input);
   expectTrueConclusion([step, loss, outcome], input);
-  expect(step).toMatch(
-    /store-1's rename of values.tmp to values.json \(.+:\d+\), but the directory was not synced/,
+  expect(step).toMatch(/store-1 wrote .* and renamed values.tmp to values.json \(.+:\d+\)/);
+  expect(loss).toMatch(
+    /store-1 lost power at .*; values.json was gone, because its directory was not synced/,
   );
-  expect(loss).toMatch(/^store-1 lost power \d+ ms later, and values.json was gone/);
 });

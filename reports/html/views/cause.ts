@@ -19,6 +19,7 @@ export function causeOf(cause: Cause) {
         ? null
         : clip(cause.anomaly, LENGTH_MAX),
     simulatedReport: cause.simulatedRun === undefined ? null : reportUrlOf(cause.simulatedRun),
+    originalConclusion: (cause.originalConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
     simulatedConclusion: (cause.simulatedConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
     passingRun: cause.twin?.sentences ?? [],
     firstViolation: violationOf(cause),

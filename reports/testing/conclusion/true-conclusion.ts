@@ -5,11 +5,11 @@
 import { expect } from 'vitest';
 import { anomalyOrigin } from '../../../src/index.ts';
 import { type ConclusionInput, conclusionOf } from '../../../src/rca/conclusion/conclusion.ts';
-import { mechanismOf } from '../../../src/rca/conclusion/mechanisms/mechanism.ts';
+import { diagnose } from '../../../src/rca/conclusion/mechanisms/mechanism.ts';
 import { storyOf } from '../../../src/rca/conclusion/story.ts';
 import { leadingSentences } from '../../../src/rca/conclusion/wording/sentences.ts';
 import { expectGrammatical } from '../sentence-oracle.ts';
-import { expectTrueMechanism } from './mechanism/true-mechanism.ts';
+import { expectTrueDiagnosis } from './true-diagnosis.ts';
 import { expectTrueStory } from './true-story.ts';
 
 export function expectTrueConclusion(sentences: readonly string[], input: ConclusionInput): void {
@@ -17,8 +17,9 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
   expect([1, 2, 3]).toContain(sentences.length);
   const story = storyOf(input);
   expectTrueStory(story, input);
-  if (mechanismOf(input) !== null) {
-    expectTrueMechanism(sentences.slice(0, -1), { ...input, actions: input.actions! });
+  const diagnosis = diagnose(input);
+  if (diagnosis !== undefined) {
+    expectTrueDiagnosis(diagnosis, input);
     return;
   }
   // The message of a violation is the target's own text, and may show a value such as `undefined`.

@@ -8,6 +8,7 @@ import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { citedOperations } from '../../core/verdict/cited-operations.ts';
 import { changed } from '../../rca/change.ts';
 import { evidenceOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import type { RecordedRun } from '../../rca/conclusion/mechanisms/recording.ts';
 import type { Explanation } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { diagramOfSteps } from '../../rca/steps/diagram.ts';
@@ -52,13 +53,19 @@ export function isOnKernel({ actions }: ObservedReplay): boolean {
   return actions.some(({ kind }) => kind === 'connect' || kind === 'datagram');
 }
 
+/** Shrinking may have removed nodes, so the original run has its own list of them. */
+export function unshrunkRun({ original }: ObservedReplay): (ReplayRecord & RecordedRun) | undefined {
+  const nodes = new Set(original?.actions.flatMap(({ kind, node }) => (kind === 'lifecycle' ? node : [])));
+  return original && { ...original, nodes: [...nodes] };
+}
+
 export function stepsOfReplay(
   replay: ObservedReplay,
   nodes: readonly string[],
   decisive: readonly SentMessage[] = [],
 ): RunSteps {
   const { anomaly } = replay;
-  const evidence = anomaly && evidenceOf({ ...replay, nodes, anomaly });
+  const evidence = anomaly && evidenceOf({ ...replay, nodes, anomaly, unshrunk: unshrunkRun(replay) });
   const cited = anomaly === undefined ? [] : citedOperations(anomaly);
   const witness = [...new Set([...cited, ...replay.witness])];
   const untilNs = endNsOf(replay);

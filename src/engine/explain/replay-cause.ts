@@ -1,12 +1,14 @@
 /** What the observed replay of a shrunk run says about its failure. `explain` and suites both use it. */
 import type { Catalog } from '../../catalog.ts';
 import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
+import { diagnose, isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { firstViolationOf } from '../../text/explain/first-violation.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
-import { type ObservedReplay, timelinesOf } from './observed-replay.ts';
+import { type ObservedReplay, timelinesOf, unshrunkRun } from './observed-replay.ts';
 
 /** Reports look things up by these, and a password may be a word such as `postgres`. */
 const NAME_FIELDS = [
@@ -20,6 +22,8 @@ const NAME_FIELDS = [
   'down',
   'address',
   'file',
+  'stage',
+  'defect',
 ];
 
 export async function causeOfReplay(
@@ -38,8 +42,15 @@ export async function causeOfReplay(
     ...(timelines.steps && { steps: timelines.steps }),
     ...(explanation !== NOT_MEASURED && { explanation }),
   };
+  const unshrunk = unshrunkRun(replay);
+  const input = anomaly && { ...facts, ...evidence, anomaly, unshrunk, isShrunk: true };
+  const diagnosis = input && diagnose(input);
+  const original = unshrunk?.anomaly && diagnose({ ...unshrunk, anomaly: unshrunk.anomaly });
   const cause = {
-    conclusion: anomaly === undefined ? [] : conclusionOf({ ...facts, ...evidence, anomaly, isShrunk: true }),
+    conclusion: input === undefined ? [] : conclusionOf(input),
+    ...(diagnosis && { diagnosis: { stage: diagnosis.stage, defect: diagnosis.defect } }),
+    ...(original &&
+      isOtherCause(original, diagnosis) && { originalConclusion: diagnosisSentences(original) }),
     firstViolation: firstViolationOf(results),
     ...(anomaly && { anomaly: anomaly.message }),
     ...timelines,

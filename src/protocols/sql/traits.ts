@@ -1,7 +1,7 @@
 /** What SQL says about locks, isolation, durability and the schema. These facts can explain an anomaly. */
 import { pathAt } from './query.ts';
 import type { SqlFacts } from './sql-facts.ts';
-import { isValue, type Token } from './tokens.ts';
+import type { Token } from './tokens.ts';
 
 export interface SqlTraits {
   /** The tables that the text creates or alters. */
@@ -11,12 +11,8 @@ export interface SqlTraits {
   /** The text is a SELECT from a table or a function. */
   readonly selectsFrom: boolean;
   readonly locksRows: boolean;
-  /** The text may update or delete existing rows. */
-  readonly mayChangeRows: boolean;
   /** The text adds 1 to something, so running it twice differs from running it once. */
   readonly increments: boolean;
-  /** The text compares with `>`, as a reader with a cursor does. */
-  readonly hasLowerBound: boolean;
   /** The text selects an isolation level at which all reads of a transaction see one state. */
   readonly usesSnapshot: boolean;
   readonly disablesSynchronousCommit: boolean;
@@ -30,27 +26,18 @@ export function sqlTraits(facts: SqlFacts): SqlTraits {
   return cache.get(facts)!;
 }
 
-function uncachedTraits({ tokens, statements }: SqlFacts): SqlTraits {
+function uncachedTraits({ tokens }: SqlFacts): SqlTraits {
   const keys = ` ; ${tokens.map(({ key }) => key || '?').join(' ')} `;
   const has = (...phrases: string[]): boolean => phrases.some((phrase) => keys.includes(` ${phrase} `));
   const changesSchema = has('; CREATE', '; ALTER', '; DROP');
   const notifies = has('; NOTIFY', 'PG_NOTIFY (');
-  const isHarmless = changesSchema || notifies;
   return {
     definedTables: definedTables(tokens),
     changesSchema,
     notifies,
     selectsFrom: has('; SELECT') && has('FROM'),
     locksRows: has('FOR UPDATE', 'FOR NO KEY UPDATE', 'FOR SHARE', 'LOCK IN SHARE MODE'),
-    mayChangeRows:
-      has('DELETE', 'DROP') ||
-      tokens.some(({ key }, i) => key === 'UPDATE' && tokens[i - 1]?.key !== 'FOR') ||
-      statements.some(({ change = 'adds' }) => (change === 'unknown' ? !isHarmless : change !== 'adds')),
     increments: tokens.some(({ key }, i) => key === '+' && tokens[i + 1]?.text === '1'),
-    hasLowerBound: tokens.some(
-      ({ key }, i) =>
-        key === '>' && isValue(tokens[i + 1]) && !['-', '>', '@', '#'].includes(tokens[i - 1]?.key ?? ''),
-    ),
     usesSnapshot: has('REPEATABLE READ', 'SERIALIZABLE', 'CONSISTENT SNAPSHOT'),
     // The name and the value are words in a SET, and strings in a call of set_config.
     disablesSynchronousCommit: tokens.some(

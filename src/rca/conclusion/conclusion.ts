@@ -3,25 +3,31 @@
  * only what the run recorded and what experiments confirmed.
  */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
+import { anomalyOrigin, leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import { nodesOfScenario } from '../fewer-nodes.ts';
 import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
-import { mechanismOf } from './mechanisms/mechanism.ts';
+import { diagnose, hasRecordedCalls } from './mechanisms/mechanism.ts';
 import { storyOf } from './story.ts';
+import { diagnosisSentences } from './wording/diagnosis.ts';
 import { outcomeSentence } from './wording/outcome.ts';
-import { leadingSentences, withOwnHit } from './wording/sentences.ts';
+import { leadingSentences, withUnknownCause } from './wording/sentences.ts';
 
 export type { ConclusionInput };
 
 export function conclusionOf(given: ConclusionInput): readonly string[] {
   const input = { ...given, faults: given.faults.map(completed) };
   const story = storyOf(input);
-  const mechanism = mechanismOf(input);
-  return [
-    ...(mechanism === null ? leadingSentences(story, input) : withOwnHit(mechanism, story, input)),
-    outcomeSentence(story, input, mechanism !== null),
-  ];
+  const diagnosis = diagnose(input);
+  const outcome = outcomeSentence(story, input, diagnosis !== undefined);
+  if (diagnosis !== undefined) return [...diagnosisSentences(diagnosis), outcome];
+  // A violated assertion is a cause. Faults and operations are only a trigger.
+  const isTrigger =
+    hasRecordedCalls(input) &&
+    !story.facts.some(({ kind }) => kind === 'violation') &&
+    anomalyOrigin(input.anomaly) !== 'node';
+  const leading = leadingSentences(story, input);
+  return [...(isTrigger ? withUnknownCause(leading) : leading), outcome];
 }
 
 /** The conclusion for the leading anomaly of a stored run; empty if it has none. */

@@ -11,6 +11,7 @@ import type { Anomaly, CheckResult } from '../../core/verdict/verdict.ts';
 import type { RunSteps, Step } from '../../views/steps.ts';
 import type { Explanation } from '../explain.ts';
 import type { TracedHit } from '../steps/step-hits.ts';
+import type { RecordedRun } from './mechanisms/recording.ts';
 
 export interface ConclusionInput {
   readonly history: History;
@@ -22,6 +23,8 @@ export interface ConclusionInput {
   readonly nodes: readonly string[];
   readonly outages?: readonly NodeOutage[] | undefined;
   readonly actions?: readonly ProgramAction[] | undefined;
+  /** The run before shrinking, if it was recorded too. */
+  readonly unshrunk?: RecordedRun | undefined;
   readonly steps?: RunSteps | undefined;
   /** All messages between nodes, if the run recorded them. */
   readonly messages?: readonly SentMessage[] | undefined;

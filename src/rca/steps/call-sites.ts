@@ -10,8 +10,6 @@ import { shapeOf } from './repeats.ts';
 /** Enough for a message's type or first key, and short of most values. */
 const SHAPE_LENGTH = 20;
 
-export { isInPackage };
-
 /** Returns the position in a step's stack. */
 export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {
   const keyOf = ({ kind }: Draft, { file, line }: StackFrame) => `${kind} ${file}:${line}`;

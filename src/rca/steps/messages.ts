@@ -35,8 +35,12 @@ export interface Message extends Omit<Frame, 'role' | 'start' | 'end'>, Moment {
   readonly connection?: number;
   stack: CallStack;
   operation: number | undefined;
+  /** The operation in whose turn a request was sent. Its reply may have resumed another one. */
+  sendingOperation?: number | undefined;
   /** When the recipient's program had read all of it. */
   readonly received: Receipt | undefined;
+  /** The recipient's program has read only the start of the write that contains it. */
+  readonly isPartlyRead?: boolean;
   /** The network has dropped a packet while it was in flight. */
   readonly wasDropped: boolean;
   /** The run ended too soon after it for a receipt or a response to be expected. */
@@ -158,6 +162,7 @@ function messagesOn({ first, opener, acceptor, dialogue }: Connection): Message[
     const owner = ownerOf(request, response, senders.get(response.received)!);
     if (owner !== request.operation)
       request.stack = withoutOtherOperation(request.stack, request.call!.protocol !== 'http');
+    request.sendingOperation = request.operation;
     response.operation = request.operation = owner;
   }
   return [...out, ...back];
@@ -198,6 +203,7 @@ function sentBy(
   to: string,
 ): Message[] {
   let read = 0;
+  const total = other.reads.at(-1)?.total ?? 0;
   const framer = dialogue.framers[sender];
   return dialogue.frames(sender).map((frame) => {
     const { order, timeNs, stack, operation, connection } = own.writes[framer.writeAt(frame.start)]!;
@@ -219,6 +225,7 @@ function sentBy(
       stack,
       operation,
       received,
+      isPartlyRead: !received && total > 0 && framer.writeAt(total - 1) >= framer.writeAt(frame.start),
       wasDropped,
       closing: own.closing,
     };

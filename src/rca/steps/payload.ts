@@ -32,6 +32,11 @@ export function payloadText(data: Uint8Array, part: 'start' | 'end' = 'start'): 
   return marked(line, TEXT_BYTES_MAX);
 }
 
+/** False if a result of `payloadText` or `limited` may not show all of its data. */
+export function isWholeText(text: string): boolean {
+  return !text.includes('…') && !text.startsWith('0x');
+}
+
 /** Limits a text that is joined from many payloads. */
 export function limited(text: string): string {
   return text.length > TEXT_BYTES_MAX ? `${text.slice(0, TEXT_BYTES_MAX)}…` : text;

@@ -23,6 +23,11 @@ export function conclusionLines(cause: Explained['cause']): string[] {
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
     ...paragraph(conclusion),
+    ...paragraph(
+      cause.originalConclusion
+        ? ['The original run shows a cause that the shrunk run does not.', ...cause.originalConclusion]
+        : [],
+    ),
     ...paragraph([
       ...violationLines(firstViolation ?? null, conclusion),
       ...(isRepeated ? [] : [`Anomaly: ${anomaly}`]),

@@ -1,111 +1,72 @@
-/** When no pattern fits: the last steps that changed any state, without naming a cause. */
-import { preventedCallText } from '../../steps/file-steps.ts';
-import { appliedAt, isApplied, isSameData, isSameStatement } from './calls.ts';
-import { reference, withoutReferences } from './citations.ts';
-import { storedText, storedWrite } from './erasure.ts';
-import { fileActions, pathOf, siteOfAction } from './files.ts';
-import {
-  cited,
-  clipped,
-  crashText,
-  failureOf,
-  firstOf,
-  lineOf,
-  nameOf,
-  replyOf,
-  type Sentences,
-  siteOf,
-} from './phrases.ts';
-import { fileReads, readBack, restoredState } from './restart.ts';
-import type { Suspect } from './suspects.ts';
+/** When no stage is known to have gone wrong: the last steps of the data, without naming a cause. */
+import { type Call, isApplied, isSameData, isSameStatement } from './calls.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import { callEvent, crashEvent, diagnosis, eventAt, fileEvent, type Optional } from './events.ts';
+import { basisOf, type Journey, omittedWrite, representative } from './journey.ts';
+import { operationLabel } from './labels.ts';
+import type { Crash } from './recording.ts';
 
-/** File operations that are further apart are probably unrelated. */
-const SAME_TASK_NS = 50e6;
+/** An account of some writes among many would suggest that these are to blame. */
+const SUSPECTS_MAX = 2;
+const READS_MAX = 2;
 
-export function accountOf(suspects: readonly Suspect[]): Sentences {
-  const [first, second, ...rest] = suspects;
-  if (first === undefined) return null;
-  const crash = crashBetweenFiles(first) ?? firstOf(suspects, restoredState);
-  // An account of some writes among many would suggest that these are to blame.
-  if (crash !== null || rest.length > 0) return crash;
-  return second === undefined ? (intactRow(first) ?? lastWrite(first)) : overlappingWrites(first, second);
+export function accountOf(journeys: readonly Journey[]): Diagnosis | undefined {
+  const [journey, other] = journeys;
+  if (journey === undefined || journeys.length > SUSPECTS_MAX) return undefined;
+  const { run, observer, request } = journey;
+  const writes = journeys.flatMap((each) => {
+    const last = each.trail.findLast((call) => call.kind === 'write' && !call.isVoid);
+    return last ? representative(each, last) : [];
+  });
+  const [write] = writes;
+  if (write === undefined) return undefined;
+  const events = writes.map((call) => callEvent(run, call));
+  const crash =
+    run.crashOf(write.node, write.sent, observer.responded) ??
+    run.crashOf(write.peer, write.sent, observer.responded);
+  if (crash !== undefined)
+    return diagnosis(['unknown', 'unknown'], request, [...events, ...aroundCrash(journey, write, crash)]);
+  const basis = basisOf(
+    run,
+    write,
+    (call) => call.kind === 'read' && call.operation === write.operation && isSameData(call, write),
+  );
+  const query = basis ?? observer.calls.findLast(({ kind }) => kind === 'read');
+  return diagnosis(['unknown', 'unknown'], request, [
+    query && callEvent(run, query),
+    ...events,
+    other && overlap(journey, other),
+  ]);
 }
 
-/** The only crash fell between changes of two files. */
-function crashBetweenFiles({ run, observer, trail }: Suspect): Sentences {
-  const [crash, ...others] = run.crashes.filter(({ at }) => at < observer.responded);
-  if (crash === undefined || others.length > 0 || run.native.has(crash.node)) return null;
-  const before = run.actions.slice(0, crash.at).filter(({ node }) => node === crash.node);
-  const prevented = before.findLast((action) => action.kind === 'interrupted');
-  const written = trail.filter((call) => call.protocol === 'file' && isApplied(call)).map(pathOf);
-  const done = fileActions(run, crash.node, -1, crash.at).findLast(
-    ({ call, paths, error }) =>
-      call === 'rename' || (call === 'unlink' && !error && written.includes(paths[0]!)),
-  );
-  if (
-    !prevented ||
-    !done ||
-    done.operation !== prevented.operation ||
-    prevented.timeNs - done.timeNs > SAME_TASK_NS
-  )
-    return null;
-  const reads = fileReads(run, crash, observer.responded);
+/** What the node changed last before the crash, and what it read back afterwards. */
+function aroundCrash(journey: Journey, write: Call, crash: Crash): Optional[] {
+  const { run, observer } = journey;
+  const { node, at } = crash;
+  const moved = run
+    .fileActions(node, write.sent, at)
+    .findLast(({ call, error }) => (call === 'rename' || call === 'unlink') && !error);
+  const last = run
+    .callsOf(node, write.sent, at)
+    .findLast((call) => isApplied(call) && !isSameStatement(call, write));
+  const reads = run
+    .callsOf(node, at, observer.responded)
+    .filter(
+      (call) =>
+        call.kind === 'read' && !call.isRejected && (call.protocol === 'file' || isSameData(call, write)),
+    );
+  const firstReads = reads.filter((call) => call === reads.find(({ shape }) => shape === call.shape));
   return [
-    `${crashText(run, crash)}, after \`${done.call} ${done.paths.join(' to ')}\`${siteOfAction(done)} ` +
-      `and before \`${preventedCallText(prevented)}\`${lineOf(prevented.stack)}${reference(run.actions.indexOf(prevented))}.`,
-    ...(reads.length > 0 ? [`After its restart, it ${readBack(run, reads)}.`] : []),
+    moved && !run.native.has(node) ? fileEvent(run, moved.at) : last && callEvent(run, last),
+    crashEvent(run, crash),
+    node === write.node && omittedWrite(journey, node, at),
+    ...firstReads.slice(0, READS_MAX).map((call) => callEvent(run, call)),
   ];
 }
 
-/** The row was inserted and then left alone, so the reader's queries say more than the write does. */
-function intactRow(suspect: Suspect): Sentences {
-  const { run, observer, hasId } = suspect;
-  const write = storedWrite(suspect);
-  if (!hasId || write?.protocol !== 'sql' || write.command !== 'INSERT') return null;
-  const { peer, resource } = write;
-  const isChanged = run.calls.some(
-    (call) => call.peer === peer && call.answered > write.sent && call.traits?.mayChangeRows,
-  );
-  const queries = observer.calls.filter(
-    (call) => call.kind === 'read' && call.peer === peer && call.resource === resource && call.reply !== '',
-  );
-  const last = queries.at(-1);
-  if (!last || isChanged || run.crashOf(peer, appliedAt(write), observer.responded)) return null;
-  // The insert is not marked as a cited step, because it is not to blame.
-  const which = queries.length === 1 ? 'its only query' : `the last of its ${queries.length} queries`;
-  return [
-    `${withoutReferences(storedText(suspect, write))}, and no later statement updated or deleted a row.`,
-    `The read got ${replyOf(last)} from ${which} of that table, ${cited(run, last)}.`,
-  ];
-}
-
-function lastWrite({ run, request, observer, trail }: Suspect): Sentences {
-  const last = trail.findLast(
-    (call) => call.kind === 'write' && !call.isVoid && !run.requestOf(call)?.isRead,
-  );
-  if (last === undefined) return null;
-  const outcome = isApplied(last) ? '' : `, which ${failureOf(run, last, observer.responded)}`;
-  const step = `The last write for ${nameOf(request)} was ${last.node}'s ${cited(run, last)}${outcome}.`;
-  const crashes = run.crashes.filter(({ at }) => at > last.sent && at < observer.responded);
-  const crash = crashes.find(({ node }) => node === last.node) ?? crashes[0];
-  if (crash === undefined) return last.protocol === 'file' ? null : [step];
-  const other = run
-    .callsOf(crash.node, request.responded, crash.at)
-    .findLast((call) => isApplied(call) && !isSameStatement(call, last));
-  return [step, `${crashText(run, crash)}${other ? `, after its ${cited(run, other)}` : ''}.`];
-}
-
-/** Without any fault, one node handled both requests at the same time, and both wrote to one file. */
-function overlappingWrites({ run, request: one }: Suspect, { request: other }: Suspect): Sentences {
-  const isConcurrent = one.received < other.responded && other.received < one.responded;
-  if (run.faults.length > 0 || one.node !== other.node || !isConcurrent) return null;
-  const [first, second] = [one, other]
-    .flatMap(({ calls }) => calls.findLast(isApplied) ?? [])
-    .sort((a, b) => a.sent - b.sent);
-  if (first?.protocol !== 'file' || second === undefined || !isSameData(first, second)) return null;
-  return [
-    `${one.node} handled ${nameOf(run.requestOf(first)!)} and ${nameOf(run.requestOf(second)!)} concurrently, without any fault.`,
-    `The first wrote \`${clipped(first.data)}\` to ${first.resource}${reference(first.sent)}, ` +
-      `and then the second wrote \`${clipped(second.data)}\`${siteOf(run, second)}.`,
-  ];
+function overlap({ run, request: one }: Journey, { request: other }: Journey): Optional {
+  const [first, second] = one.received < other.received ? [one, other] : [other, one];
+  if (first.node !== second.node || second.received > first.responded) return undefined;
+  const event = eventAt(run, second.node, second.received, { kind: 'overlap', other: operationLabel(first) });
+  return { ...event, operation: operationLabel(second) };
 }

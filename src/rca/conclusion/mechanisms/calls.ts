@@ -3,10 +3,11 @@ import type { CallStack, ProgramAction } from '../../../core/program-action.ts';
 import type { Call as DecodedCall } from '../../../protocols/call.ts';
 import type { SqlFacts } from '../../../protocols/sql/sql-facts.ts';
 import type { Message } from '../../steps/messages.ts';
-import { payloadText } from '../../steps/payload.ts';
+import { isWholeText, payloadText } from '../../steps/payload.ts';
+import type { Fate } from './diagnosis.ts';
 import { type Statement, statementOf } from './statements.ts';
 
-/** The mechanisms give a moment as the index of an action in the recording. This one is after all actions. */
+/** A moment is the index of an action in the recording. This one is after all actions. */
 export const NEVER = Number.POSITIVE_INFINITY;
 
 export interface Call extends Statement {
@@ -14,6 +15,7 @@ export interface Call extends Statement {
   /** The recipient; the node itself for a file. */
   readonly peer: string;
   readonly operation: number | undefined;
+  readonly sendingOperation?: Message['sendingOperation'];
   readonly stack: CallStack;
   readonly sent: number;
   readonly received: number;
@@ -22,6 +24,12 @@ export interface Call extends Statement {
   /** When the node received the reply. */
   readonly confirmed: number;
   readonly reply: string;
+  /** The node received the start of the reply, or of the replies to its pipeline, and never the rest. */
+  readonly isReplyCut?: boolean | undefined;
+  /** The data or the reply is binary or long, so a value may be in it without being in its text. */
+  readonly isDataCut?: boolean;
+  /** The call without its values. */
+  readonly shape: string;
   /** Undefined for a file. */
   readonly connection?: number | undefined;
   /** How the node's end of the connection was closed. */
@@ -82,12 +90,46 @@ export function isWholeWrite({ command, row }: Call): boolean {
 
 /** The calls differ at most in their values. */
 export function isSameStatement(one: Call, other: Call): boolean {
-  const shapeOf = ({ text }: Call) => text.replace(/'[^']*'|-?[\da-f]*\d[-\da-f]*/g, '#');
-  return one.peer === other.peer && one.kind === other.kind && shapeOf(one) === shapeOf(other);
+  return one.peer === other.peer && one.shape === other.shape;
 }
 
+function withoutValues(text: string): string {
+  return text.replace(/'[^']*'|-?[\da-f]*\d[-\da-f]*/g, '#');
+}
+
+/** What had become of the call at this moment. A write in a transaction shares the fate of the commit. */
+export function fateAt(call: Call, moment: number): Fate {
+  if (call.received >= moment) return 'undelivered';
+  // A message that no decoder has understood may need no reply.
+  if (call.protocol === 'other' && call.answered === NEVER) return 'done';
+  if (call.confirmed >= moment) {
+    if (call.isReplyCut) return 'partial';
+    return appliedAt(call) < moment ? 'reply-lost' : 'unanswered';
+  }
+  if (call.isRejected) return 'rejected';
+  if (call.kind !== 'write') return 'done';
+  if (call.isVoid) return 'void';
+  if (call.transaction === undefined) return 'done';
+  const { end, endsWithCommit } = call.transaction;
+  if (end === undefined || end.sent >= moment) return 'uncommitted';
+  if (!endsWithCommit || end.isRolledBack) return 'rolled-back';
+  if (end.confirmed < moment) return end.isRejected ? 'rejected' : 'committed';
+  return appliedAt(call) < moment ? 'reply-lost' : fateAt(end, moment);
+}
+
+/** Whether the node had got an error, or no reply, by this moment. */
+export function isTroubled(call: Call, moment: number = NEVER): boolean {
+  return (
+    call.sent < moment && !call.isFarewell && !['done', 'committed', 'void'].includes(fateAt(call, moment))
+  );
+}
+
+/** A routine handshake is among the calls only if it got no reply. */
 export function networkCalls(messages: readonly Message[]): Call[] {
-  const requests = messages.filter(({ role, isHandshake }) => role !== 'response' && !isHandshake);
+  const requests = withUndecodedReplies(messages).filter(
+    ({ role, isHandshake, response }) =>
+      role !== 'response' && (!isHandshake || (role === 'request' && !response?.received)),
+  );
   const calls = requests.map(callOf);
   const byDecoded = new Map(requests.map(({ call }, i) => [call, calls[i]!]));
   const transactions = new Map<DecodedCall, Transaction>();
@@ -115,11 +157,32 @@ function isCommit(end: DecodedCall): boolean {
   return !(end.facts as SqlFacts).statements.some(({ kind }) => kind === 'rollback');
 }
 
+/** Without a decoder, the reply to a message is the peer's next message for the same operation. */
+function withUndecodedReplies(messages: readonly Message[]): Message[] {
+  const waiting = new Map<string, Message>();
+  return messages.map((message) => {
+    if (message.role !== 'data' || message.operation === undefined) return message;
+    const [copy, key] = [{ ...message }, `${message.connection} ${message.operation}`];
+    const request = waiting.get(key);
+    if (request?.to !== message.from) waiting.set(key, copy);
+    else if (waiting.delete(key)) request.response = message;
+    return copy;
+  });
+}
+
 function callOf(message: Message): Call {
   const { from, to, operation, stack, order, received, response, closing, connection } = message;
   const reply = response === undefined ? '' : `${response.title} ${response.body}`.trim();
+  const statement = statementOf(message);
   return {
-    ...statementOf(message),
+    ...statement,
+    shape:
+      statement.protocol === 'http' || statement.protocol === 'redis'
+        ? callShape(message.call!)
+        : withoutValues(statement.text),
+    isDataCut: !isWholeText(statement.kind === 'read' ? reply : statement.data),
+    sendingOperation: message.sendingOperation,
+    isReplyCut: response?.isPartlyRead,
     node: from,
     peer: to,
     operation,
@@ -132,6 +195,11 @@ function callOf(message: Message): Call {
     connection,
     closing,
   };
+}
+
+/** Scripts with the same first key differ in their source. */
+function callShape({ protocol, name, text }: DecodedCall): string {
+  return protocol === 'redis' && text !== '' ? text : name;
 }
 
 /** A write to a temporary file counts as a write to the file that it then replaces. */
@@ -153,6 +221,8 @@ export function fileCalls(actions: readonly ProgramAction[], native: ReadonlySet
     calls.push({
       ...effect,
       protocol: 'file',
+      isDataCut: !isWholeText(data),
+      shape: withoutValues(`${call} ${resource}`),
       text: `${call} ${paths[0]}`,
       resource,
       isRejected: error !== undefined,

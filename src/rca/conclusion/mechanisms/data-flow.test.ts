@@ -1,6 +1,5 @@
-/** The patterns that follow a value through files and stores, and the steps that their sentences cite. */
+/** How a value is followed through files and stores, and which steps its diagnosis cites. */
 import { describe, expect, it } from 'vitest';
-import { expectTrueMechanism } from '../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const restart = (run, node = 'api') => {
@@ -14,7 +13,7 @@ const fromRedis = (run) => run.request('read').call('redis', 'SMEMBERS s', 'nil'
 const resp = (...words) =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 
-/** Each script returns the type of its anomaly. `variant` changes the one fact on which the pattern rests. */
+/** Each script returns the type of its anomaly. `variant` changes the fact on which the diagnosis rests. */
 const SCRIPTS = {
   compaction(run, variant) {
     logged(run);
@@ -119,53 +118,6 @@ const SCRIPTS = {
   },
 };
 
-const SENTENCES = {
-  clock: [
-    'api gave write 2 the timestamp 1700000000090 (app.js:2), and api2 gave the later write 7 a timestamp that is 60 ms lower (app.js:3).',
-    'api2 acknowledged write 7, but no node wrote it to disk.',
-  ],
-  compaction: [
-    'api wrote add 7 to log (app.js:2), and then truncated log (app.js:5).',
-    'When api was killed at 0.008 s, its last write to snapshot (app.js:4) had been `[]`.',
-  ],
-  lifetime: [
-    'api stored add 7 with `SADD s 7` (app.js:2).',
-    'The key `s` expired 50 ms after `PEXPIRE s 50` (app.js:3).',
-  ],
-  prefetch: [
-    'api took enqueue 7 from redis with `LPOP q 10` (app.js:4), which returned [6, 7].',
-    'But api was killed 3 ms later, and no node put it back.',
-  ],
-  recovery: [
-    'api stored add 7 with `INSERT INTO t VALUES (7)` (app.js:2), in a table that was created as UNLOGGED (app.js:1).',
-    'db was killed at 0.007 s, and after its restart, it deleted heap, which it had written for that statement.',
-  ],
-  reopening: [
-    'api wrote add 7 to log (app.js:2), and was killed at 0.006 s.',
-    'After its restart, it truncated log (app.js:1).',
-  ],
-  replay: [
-    'For add 7, api wrote `7` to log (app.js:2), and was killed at 0.006 s.',
-    'After its restart, it read `7` from log (app.js:1).',
-  ],
-  rotation: [
-    'api wrote add 7 to log (app.js:2), and then renamed log to log.1 (app.js:5).',
-    'api was killed at 0.007 s, and did not read log.1 after its restart.',
-  ],
-  script: [
-    'api ran `EVAL once 2 k s 7` (app.js:2) for submit 7 at 0.002 s.',
-    "redis deleted the expired key `k` at 0.004 s, and api ran it again for the client's retry at 0.006 s.",
-  ],
-  transfers: [
-    'Two concurrent transfer requests on api both got 10 for c from `MGET a c` and `MGET b c` (app.js:2).',
-    "Then the second one's `SET c 11` (app.js:3) overwrote the first one's update.",
-  ],
-  trim: [
-    'api stored add 7 with `SADD s 7` (app.js:2).',
-    'At 0.003 s, worker ran `DEL t s` (app.js:4) on the same data.',
-  ],
-};
-
 function explained(name, variant = false) {
   const run = new ScriptedRun();
   const type = SCRIPTS[name](run, variant);
@@ -174,104 +126,21 @@ function explained(name, variant = false) {
 }
 
 describe.each([
-  [
-    'compaction',
-    'truncated',
-    'truncate log to 0 bytes',
-    [
-      ['`[]`', '`[7]`'],
-      ['app.js:5', 'app.js:4'],
-      ['truncated', 'deleted'],
-    ],
-  ],
-  [
-    'rotation',
-    'did not read',
-    'rename log to log.1',
-    [
-      ['to log.1', 'to log.2'],
-      ['was killed', 'lost power'],
-    ],
-  ],
-  [
-    'reopening',
-    'truncated',
-    'truncate log to 0 bytes',
-    [
-      ['truncated log', 'truncated pid'],
-      ['add 7', 'add 8'],
-    ],
-  ],
-  [
-    'replay',
-    'from log',
-    'write log 7',
-    [
-      ['read `7`', 'read `8`'],
-      ['wrote `7`', 'wrote `8`'],
-      [/read `.*/, 'did not read log.'],
-    ],
-  ],
-  [
-    'trim',
-    'same data',
-    'DEL t s',
-    [
-      ['worker ran', 'api ran'],
-      ['0.003', '0.002'],
-    ],
-  ],
-  [
-    'lifetime',
-    'expired',
-    'PEXPIRE s 50',
-    [
-      ['50 ms', '40 ms'],
-      ['key `s`', 'key `t`'],
-    ],
-  ],
-  [
-    'script',
-    'expired',
-    'write aof DEL k',
-    [
-      ['key `k`', 'key `s`'],
-      ['redis deleted', 'api deleted'],
-    ],
-  ],
-  [
-    'recovery',
-    /UNLOGGED|deleted/,
-    'unlink heap',
-    [
-      ['heap', 'wal'],
-      ['app.js:1', 'app.js:2'],
-    ],
-  ],
-  [
-    'clock',
-    'timestamp',
-    'POST /merge?at=1700000000030',
-    [
-      ['60 ms', '50 ms'],
-      ['api2 gave', 'api gave'],
-      ['acknowledged write 7', 'acknowledged write 2'],
-    ],
-  ],
-  [
-    'transfers',
-    'overwrote',
-    'SET c 11',
-    [
-      ['got 10', 'got 5'],
-      ['for c', 'for a'],
-    ],
-  ],
-  ['prefetch', 'put it back', 'LPOP q 10', [['[6, 7]', '[7]']]],
-])('%s', (name, claim, main, falsehoods) => {
+  ['compaction', 'truncated', 'truncate log to 0 bytes'],
+  ['rotation', 'never read', 'rename log to log.1'],
+  ['reopening', 'truncated', 'truncate log to 0 bytes'],
+  ['replay', 'from log', 'write log 7'],
+  ['trim', 'erased', 'DEL t s'],
+  ['lifetime', 'expired', 'PEXPIRE s 50'],
+  ['script', 'by itself', 'write aof DEL k'],
+  ['recovery', /UNLOGGED|deleted/, 'unlink heap'],
+  ['clock', 'timestamp', 'POST /merge?at=1700000000030'],
+  ['transfers', 'An update was lost', 'SET c 11'],
+  ['prefetch', 'never finished', 'LPOP q 10'],
+])('%s', (name, claim, main) => {
   it('is described', () => {
+    expect(explained(name).text).toMatchSnapshot();
     expect(explained(name).text).toMatch(claim);
-    expect(explained(name).text.split('\n')).toEqual(SENTENCES[name]);
   });
 
   it('is not claimed without its evidence', () => {
@@ -284,26 +153,17 @@ describe.each([
     expect(`${title} ${body}`.trim()).toBe(main);
     expect(steps.filter(({ isFolded, isRoutine }) => isFolded || isRoutine)).toEqual([]);
   });
-
-  it.each(falsehoods)('is rejected by the oracle if %s becomes %s', (right, wrong) => {
-    const { run, text } = explained(name);
-    expect(() => expectTrueMechanism(text.replace(right, wrong).split('\n'), run.record())).toThrow(
-      'is false',
-    );
-  });
 });
 
 it('says that a restarted node did not read the file with the write', () => {
-  expect(explained('replay', true).text).toMatch(
-    /After its restart, it read `7` from config .*, and did not read log\.$/,
-  );
+  expect(explained('replay', true).text).toMatch(/never read log after its restart\.$/);
 });
 
 it('says that no node stored an acknowledged write', () => {
-  expect(explained('clock', true).text).toMatch(/api2 acknowledged write 7, but no node wrote it to disk\.$/);
+  expect(explained('clock', true).text).toMatch(/never made its usual next call, one like `write rows`/);
 });
 
-it('marks the steps that touch the data if no pattern fits', () => {
+it('marks the steps that touch the data if the cause is not known', () => {
   const run = new ScriptedRun();
   for (const n of [1, 2, 3]) run.request('add', n).call('redis', `INCRBY n ${n}`, '1').end();
   run.task('worker').call('redis', 'GET other', '0');

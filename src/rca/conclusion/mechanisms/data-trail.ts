@@ -1,10 +1,9 @@
-/** The steps that touch the data of an anomaly. They are shown even if no pattern fits. */
+/** The steps that touch the data of an anomaly. They are shown even if the cause is not known. */
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { StepReference } from '../../steps/key-steps.ts';
 import { type Call, isSameData, namesKey } from './calls.ts';
-import { fileActions, isErasure, pathOf } from './files.ts';
+import { erases } from './file-copies.ts';
 import type { Recording } from './recording.ts';
-import { fileReads } from './restart.ts';
 import { type Suspect, suspectsOf } from './suspects.ts';
 
 /** The most telling steps come first; of equally telling ones, the later. */
@@ -31,11 +30,15 @@ function trailOf(suspects: readonly Suspect[], cited: readonly StepReference[]):
   const filed = new Set(touched.filter(({ protocol }) => protocol === 'file').map(({ node }) => node));
   const since = Math.min(...suspects.map(({ request }) => request.received));
   const erasures = [...filed]
-    .flatMap((node) => fileActions(run, node, since, observer.responded))
-    .filter((action) => isErasure(action) && (action.call !== 'rename' || action.operation === undefined));
+    .flatMap((node) => run.fileActions(node, since, observer.responded))
+    .filter(
+      (action) =>
+        erases(action, action.paths.at(-1)) && (action.call !== 'rename' || action.operation === undefined),
+    );
   const restored = run.crashes
     .filter(({ at }) => at > since)
-    .flatMap((crash) => fileReads(run, crash, observer.responded));
+    .flatMap(({ node, at }) => run.callsOf(node, at, observer.responded))
+    .filter(({ protocol, kind, isRejected }) => protocol === 'file' && kind === 'read' && !isRejected);
   const schemas = run.calls.filter(({ traits }) =>
     traits?.definedTables.some(({ name }) => touched.some(({ resource }) => resource === name)),
   );
@@ -81,9 +84,11 @@ function syncsDuring({ run, request, trail }: Suspect): StepReference[] {
   return trail
     .filter(({ protocol, kind }) => protocol === 'file' && kind === 'write')
     .flatMap((write) =>
-      fileActions(run, write.node, write.sent, request.responded).filter(
-        ({ call, paths }) => call.endsWith('sync') && paths[0] === pathOf(write),
-      ),
+      run
+        .fileActions(write.node, write.sent, request.responded)
+        .filter(
+          ({ call, paths }) => call.endsWith('sync') && paths[0] === run.fileActionAt(write.sent).paths[0],
+        ),
     )
     .map(({ at }) => ({ at, resource: '' }));
 }

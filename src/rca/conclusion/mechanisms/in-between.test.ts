@@ -1,6 +1,5 @@
-/** The patterns whose cause is a step of another request, or of none, between a write and its observer. */
+/** The causes that are a step of another request, or of none, between a write and its observer. */
 import { describe, expect, it } from 'vitest';
-import { expectTrueMechanism } from '../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const SELECT = 'SELECT n FROM t WHERE id = 1';
@@ -14,7 +13,7 @@ function crashPoint(run, loss) {
   start(run);
 }
 
-/** Each script returns the type of its anomaly. `variant` changes the one fact on which the pattern rests. */
+/** Each script returns the type of its anomaly. `variant` changes the fact on which the diagnosis rests. */
 const SCRIPTS = {
   fragment(run, variant) {
     run.task('api').write('log', 'abcde', 2);
@@ -83,119 +82,25 @@ const SCRIPTS = {
   },
 };
 
-const SENTENCES = {
-  fragment: [
-    'api lost power at 0.004 s, which left only the first 2 of the 5 bytes of a write to log (app.js:2).',
-    'After its restart, it appended add 7 directly to that fragment (app.js:2); the failure also needs the crash of api at 0.010 s.',
-  ],
-  sharedReply: [
-    'api stored add 7 in db and acknowledged it at 0.003 s.',
-    "For a later read, api sent no query, and responded after it got 0 from another request's " +
-      '`SELECT n FROM t WHERE id = 1` (app.js:9), which db had answered before that write; ' +
-      'the failure needs the packet delay on db → api at 0.000 s.',
-  ],
-  deletion: [
-    'api ran `EVAL once 2 k s 7` (app.js:2) for submit 7 at 0.002 s.',
-    "api ran it again for the client's retry 3 ms later; in between, redis executed api's `DEL k` (app.js:4).",
-  ],
-  requeue: [
-    'api took enqueue 7 from redis with `RPOPLPUSH ready active` (app.js:3).',
-    'api2 put it back after its restart with `RPOPLPUSH active ready` (app.js:1), and api took it again.',
-  ],
-  lateReply: [
-    'For the read, api sent `GET a` (app.js:2), and gave up before store had replied.',
-    'The next reply on that connection, `zero`, arrived while the read was waiting for the reply to `GET b` (app.js:2).',
-  ],
-  eviction: [
-    'api ran `INCR n` (app.js:2) for the generate.',
-    'redis deleted the key `n` by itself at 0.003 s (an eviction or an expiry), and api got 1 from `INCR n` (app.js:2).',
-  ],
-  intactRow: [
-    'api stored add 7 with `INSERT INTO t VALUES (7)` (app.js:2), and no later statement updated or deleted a row.',
-    'The read got no rows from the last of its 2 queries of that table, ' +
-      '`SELECT member FROM t WHERE list = 0 AND owner = 12345 AND created > 1700000000` (app.js:5).',
-  ],
-};
-
 function explained(name, variant = false) {
   const run = new ScriptedRun();
   const type = SCRIPTS[name](run, variant);
   const detail = /lost|duplicated/.test(type) ? { id: 7 } : undefined;
-  const rejection = (text) => expect(() => expectTrueMechanism(text.split('\n'), run.record(true)));
-  return { text: run.explain(type, detail, true), steps: () => run.keySteps(type, detail), rejection };
+  return { text: run.explain(type, detail, true), steps: () => run.keySteps(type, detail) };
 }
 
 describe.each([
-  [
-    'fragment',
-    'fragment',
-    'write log 7',
-    [
-      ['first 2', 'first 3'],
-      ['add 7', 'add 8'],
-      [/; the failure.*/, '.'],
-    ],
-  ],
-  [
-    'sharedReply',
-    'another request',
-    'SELECT',
-    [
-      [/sent no.*that write/, 'used its own state'],
-      ['got 0', 'got 7'],
-      ['delay', 'loss'],
-      ['db → api', 'api, api2'],
-    ],
-  ],
-  [
-    'deletion',
-    'in between',
-    'DEL k',
-    [
-      ["api's `DEL", "api2's `DEL"],
-      [/ran it again.* later;/, 'retried it 2 ms later;'],
-    ],
-  ],
-  [
-    'requeue',
-    'put it back',
-    'RPOPLPUSH active ready',
-    [
-      ['api2 put', 'api put'],
-      ['api took it', 'api2 took it'],
-    ],
-  ],
-  [
-    'lateReply',
-    'next reply',
-    'zero',
-    [
-      ['`zero`', '`done`'],
-      ['`GET b`', '`GET a`'],
-    ],
-  ],
-  [
-    'eviction',
-    'by itself',
-    'write aof DEL n',
-    [
-      ['key `n`', 'key `m`'],
-      ['got 1', 'got 2'],
-    ],
-  ],
-  [
-    'intactRow',
-    'no later statement',
-    'created > 1700000000',
-    [
-      ['2 queries', '3 queries'],
-      ['no rows', '6'],
-    ],
-  ],
-])('%s', (name, claim, main, falsehoods) => {
+  ['fragment', 'torn record', 'write log 7'],
+  ['sharedReply', 'another request', 'SELECT'],
+  ['deletion', 'DEL k', 'DEL k'],
+  ['requeue', 'RPOPLPUSH active ready', 'RPOPLPUSH active ready'],
+  ['lateReply', 'reply to another request', 'GET a'],
+  ['eviction', 'by itself', 'write aof DEL n'],
+  ['intactRow', 'The cause is not known', 'created > 1700000000'],
+])('%s', (name, claim, main) => {
   it('is described', () => {
+    expect(explained(name).text).toMatchSnapshot();
     expect(explained(name).text).toMatch(claim);
-    expect(explained(name).text.split('\n')).toEqual(SENTENCES[name]);
   });
 
   it('is not claimed without its evidence', () => {
@@ -208,11 +113,6 @@ describe.each([
       .find(({ emphasis }) => emphasis === 'main');
     expect(`${title} ${body}`).toContain(main);
   });
-
-  it.each(falsehoods)('is rejected by the oracle if %s becomes %s', (right, wrong) => {
-    const { text, rejection } = explained(name);
-    rejection(text.replace(right, wrong)).toThrow(/is false|is omitted/);
-  });
 });
 
 it('calls a torn write partly lost', () => {
@@ -221,21 +121,18 @@ it('calls a torn write partly lost', () => {
   run.cutPower('api', { path: 'log', before: 'add 7', after: 'ad' });
   run.request('read').end();
   const text = run.explain('lost', { id: 7 });
-  expect(text).toMatch(/that write was partly lost\.$/);
-  expect(() => expectTrueMechanism([text.replace('\n', ' ').replace('partly ', '')], run.record())).toThrow(
-    'is false',
-  );
+  expect(text).toMatch('the write to log was partly lost');
   expect(run.keySteps('lost', { id: 7 })[0].notes.join()).toMatch(/partly lost .* left 2 bytes of it$/);
 });
 
-it("does not say that a node retried a write while it was serving the client's retry", () => {
+it("names a repeated write whose node was serving the client's retry", () => {
   const run = new ScriptedRun();
   const first = run.request('submit', 7).loseReply('redis', EVAL, 'nil', 2).end('info');
   const second = run.request('submit', 7);
   first.call('redis', EVAL, 'nil', 2);
   second.end();
   run.request('read').call('redis', 'LRANGE s 0 -1', ['7', '7']).end();
-  expect(run.explain('duplicated-effect', { id: 7 })).toContain('api ran it again');
+  expect(run.explain('duplicated-effect', { id: 7 })).toContain('A write was made twice');
 });
 
 it('shows a sync that began before the write', () => {
@@ -251,7 +148,7 @@ it('shows a sync that began before the write', () => {
   });
 });
 
-it('has every message of the connection as a key step, also without a pattern', () => {
+it('has every message of the connection as a key step, also without a known cause', () => {
   const bodies = explained('lateReply', true)
     .steps()
     .map(({ body }) => body);
@@ -271,15 +168,15 @@ it('leaves an abandoned command to its request if its reply arrives with that of
   Object.assign(receipt, { bytes: 2 * receipt.bytes, resumed: [second.operation] });
   second.end();
   run.request('read').call('redis', 'LRANGE s 0 -1', ['7', '7']).end();
-  expect(run.explain('duplicated-effect', { id: 7 })).toContain("again for the client's retry");
+  expect(run.explain('duplicated-effect', { id: 7 })).toContain('for a second submit 7');
 });
 
-it('marks steps if no pattern fits and a call follows the observer', () => {
+it('marks steps if the cause is not known and a call follows the observer', () => {
   const run = new ScriptedRun();
   run.request('add', 7).call('redis', 'SADD s 7', '1').end();
   run.request('add', 8).call('redis', 'SADD s 8', '1').end();
   run.request('read').call('redis', 'SMEMBERS s', []).end();
   run.task('api').call('redis', 'SMEMBERS s', []);
-  expect(run.explain('lost', {})).toBe('');
+  expect(run.explain('lost', {})).toMatch(/^The cause is not known/);
   expect(run.keySteps('lost', {})).not.toEqual([]);
 });

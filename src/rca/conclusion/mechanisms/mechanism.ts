@@ -1,39 +1,29 @@
-/** Names the step at which a simulated service went wrong, from what its programs were recorded to do. */
-
+/**
+ * Finds the cause of a service's failure in what its programs were recorded to do.
+ *
+ * For a wrong result, it follows each write that the anomaly is about through the stages of `Defects`, and
+ * reports the first stage that is missing, repeated or out of order. For a stall or an exit, it looks at what
+ * the node last waited for. An operation that went well shows which steps were due.
+ */
 import type { ProgramAction } from '../../../core/program-action.ts';
-import { type AnomalySymptom, anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
+import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { Evidence, StepReference } from '../../steps/key-steps.ts';
-import { isOutage } from '../symptoms.ts';
-import { abandonedPeer } from './abandoned-peer.ts';
+import { fieldsOf } from '../facts.ts';
 import { accountOf } from './account.ts';
-import type { Call } from './calls.ts';
-import { referencesIn, withoutReferences } from './citations.ts';
 import { dataTrail } from './data-trail.ts';
-import { discardedWrite, invertedTimestamps } from './discarded.ts';
-import {
-  appendedToFragment,
-  damagedAtStart,
-  destroyedFile,
-  onlyInMemory,
-  unsyncedWrite,
-  volatileStore,
-} from './durability.ts';
-import { erasedData, erasedFile, erasedInRecovery } from './erasure.ts';
-import { evictedKey, expiredData } from './expiry.ts';
-import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
-import { lateReply } from './late-reply.ts';
-import { withNeededFaults, withOnlyFault } from './needed-fault.ts';
-import { overdraft } from './overdraft.ts';
-import { firstOf, type Sentences } from './phrases.ts';
-import { type RecordedRun, Recording } from './recording.ts';
-import { repeatedWrite } from './repetition.ts';
-import { requeuedJob } from './requeue.ts';
-import { failedButApplied, skippedWrite, unconfirmedWrite } from './responses.ts';
-import { readElsewhere, staleCache } from './staleness.ts';
-import { type Suspect, suspectsOf } from './suspects.ts';
-import { wrongTransaction } from './transactions.ts';
-import { ignoredFailure, interruptedWork } from './unfinished.ts';
+import type { CauseEvent, Diagnosis } from './diagnosis.ts';
+import { datedLabel } from './fault-labels.ts';
+import { firstOf, type Journey, journeyOf, type Usual, usualOperation } from './journey.ts';
+import { type RecordedRun, Recording, type Request } from './recording.ts';
+import { acknowledged, applied, committed, finished, handed, sent } from './stages/delivery.ts';
+import { durable, restored } from './stages/durability.ts';
+import { handled } from './stages/exit.ts';
+import { observed, returned } from './stages/observation.ts';
+import { repeated } from './stages/repetition.ts';
+import { checked, retained, stamped } from './stages/retention.ts';
+import { resumed } from './stages/stall.ts';
+import { lastObserver, suspectsOf } from './suspects.ts';
 
 export interface MechanismInput extends Omit<RecordedRun, 'actions'> {
   /** Shrinking has confirmed that every fault is necessary. */
@@ -41,86 +31,110 @@ export interface MechanismInput extends Omit<RecordedRun, 'actions'> {
   readonly isShrunk?: boolean | undefined;
   readonly anomaly: Anomaly;
   readonly actions?: readonly ProgramAction[] | undefined;
+  /** The run before shrinking, which still has operations that went well. */
+  readonly unshrunk?: RecordedRun | undefined;
 }
 
-/** The patterns with the most specific evidence come first. */
-const PATTERNS: readonly ((suspect: Suspect) => Sentences)[] = [
-  repeatedWrite,
-  wrongTransaction,
-  failedButApplied,
-  racingUpdates,
-  staleCache,
-  unsyncedWrite,
-  appendedToFragment,
-  destroyedFile,
-  fracturedRead,
-  skippedRow,
-  ignoredFailure,
-  interruptedWork,
-  invertedTimestamps,
-  unconfirmedWrite,
-  erasedInRecovery,
-  volatileStore,
-  onlyInMemory,
-  erasedFile,
-  expiredData,
-  evictedKey,
-  readElsewhere,
-  blindOverwrite,
-  erasedData,
-  skippedWrite,
-  discardedWrite,
-  requeuedJob,
-  lateReply,
+/** Each check returns a diagnosis if its stage went wrong for the write. */
+const STAGE_CHECKS: readonly ((journey: Journey) => Diagnosis | undefined)[] = [
+  stamped,
+  sent,
+  repeated,
+  committed,
+  checked,
+  applied,
+  acknowledged,
+  finished,
+  durable,
+  restored,
+  handed,
+  retained,
+  observed,
 ];
-/** What became of a write does not explain these anomalies. */
-const WITHOUT_PATTERNS: readonly AnomalySymptom[] = ['unhealthy', 'error'];
 
-/** One or two sentences, or null if the recorded steps show nothing. */
-export function mechanismOf(input: MechanismInput): Sentences {
-  const run = recordingOf(input);
-  const sentences = (run && explain(run, input.anomaly))?.map(withoutReferences) ?? null;
-  if (run === null || sentences === null) return null;
-  if (input.isMinimal) return withNeededFaults(sentences, run);
-  return input.isShrunk ? withOnlyFault(sentences, run) : sentences;
+/** Decoding a run takes longer than its diagnosis, and a report needs it several times. */
+const recordings = new WeakMap<readonly ProgramAction[], Recording>();
+
+/** Whether the run has recorded the calls of a service. Programs on `Env` make none. */
+export function hasRecordedCalls({ actions = [] }: Pick<MechanismInput, 'actions'>): boolean {
+  return actions.some(({ kind }) => kind === 'connect');
 }
 
-/** The steps that the sentences of `mechanismOf` cite, and the others that touch the anomaly's data. */
-export function evidenceOf(input: MechanismInput): Evidence {
-  const run = recordingOf(input);
-  if (run === null) return { cited: [], related: [] };
-  const cited = referencesIn(explain(run, input.anomaly) ?? []);
-  const related = isOutage(input.anomaly) ? [] : dataTrail(run, input.anomaly, cited);
-  return { cited, main: mainOf(run, cited), related };
+function recordingOf(run: RecordedRun): Recording {
+  if (!recordings.has(run.actions)) recordings.set(run.actions, new Recording(run));
+  return recordings.get(run.actions)!;
 }
 
-/** The last cited step that changed anything. A read or a repetition usually only follows from it. */
-function mainOf(run: Recording, cited: readonly StepReference[]): StepReference | undefined {
-  const inOrder = cited.toSorted((a, b) => a.at - b.at);
-  const calls = run.calls.filter(({ sent }) => cited.some(({ at }) => at === sent));
-  const isRepetition = (call: Call) =>
-    (call.change !== 'replaces' || call.protocol === 'file') &&
-    calls.some(({ sent, text, data }) => sent < call.sent && text === call.text && data === call.data);
-  const isConsequence = ({ at }: StepReference) =>
-    calls.some(
-      (call) => call.sent === at && (call.kind === 'read' || (call.kind === 'write' && isRepetition(call))),
+/** Undefined if the recorded steps show nothing. */
+export function diagnose(input: MechanismInput): Diagnosis | undefined {
+  if (!hasRecordedCalls(input)) return undefined;
+  const run = recordingOf({ ...input, actions: input.actions! });
+  const found = firstDefect(run, input);
+  const isSingle = input.isShrunk && run.faults.length === 1 && run.faults[0]!.effectCount > 0;
+  if (found === undefined || !(input.isMinimal || isSingle)) return found;
+  const shown = found.events.flatMap(({ faults = [] }) => faults);
+  const labels = [...run.faults.keys()]
+    .filter((index) => !shown.includes(index))
+    .map((index) => datedLabel(run, index));
+  return labels.length === 0
+    ? found
+    : { ...found, otherFaults: { labels, areNeeded: input.isMinimal === true } };
+}
+
+function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Diagnosis | undefined {
+  const { symptom } = anomalyTraits(anomaly);
+  if (symptom === 'exit') {
+    const { node } = fieldsOf(anomaly.detail);
+    const exits = run.crashes.filter((each) => each.how === 'exit' && each.node === (node ?? each.node));
+    const exit = exits.findLast(({ at }) => run.msAt(at) <= (anomaly.atNs ?? 0) / 1e6) ?? exits[0];
+    return exit && handled(run, exit);
+  }
+  const witness = run.requests.filter(({ index }) => anomaly.ops.includes(index));
+  const isStall = symptom === 'outage' || symptom === 'error' || symptom === 'unhealthy';
+  const suspects = isStall ? [] : suspectsOf(run, anomaly);
+  const observer = lastObserver(run, anomaly);
+  const runs = [...(unshrunk ? [recordingOf(unshrunk)] : []), run];
+  const usuals = new Map<string, Usual | undefined>();
+  const usualFor = ({ f }: Request): Usual | undefined => {
+    const isSuspect = (each: Request): boolean => each === observer || !!suspects[0]?.attempts.includes(each);
+    if (!usuals.has(f))
+      usuals.set(f, usualOperation(runs, { f, hasIds: suspects[0]?.hasId ?? false }, isSuspect));
+    return usuals.get(f);
+  };
+  if (isStall)
+    return firstOf(
+      witness.filter(({ outcome }) => outcome !== 'ok'),
+      (each) => resumed(run, each, usualFor(each)),
     );
-  return inOrder.findLast((each) => !isConsequence(each)) ?? inOrder.at(-1);
-}
-
-function recordingOf({ actions = [], anomaly, ...input }: MechanismInput): Recording | null {
-  const isService = actions.some(({ kind }) => kind === 'connect');
-  const hasPatterns = !WITHOUT_PATTERNS.includes(anomalyTraits(anomaly).symptom);
-  return isService && hasPatterns ? new Recording({ ...input, actions }) : null;
-}
-
-function explain(run: Recording, anomaly: Anomaly): Sentences {
-  if (anomalyTraits(anomaly).symptom === 'exit') return damagedAtStart(run);
-  if (isOutage(anomaly)) return abandonedPeer(run, anomaly);
-  const suspects = suspectsOf(run, anomaly);
+  const journeys = suspects.map((suspect) => journeyOf(suspect, usualFor(suspect.request)));
   return (
-    firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern)) ??
-    overdraft(run, anomaly) ??
-    accountOf(suspects)
+    (observer && returned(run, observer, usualFor(observer))) ??
+    firstOf(STAGE_CHECKS, (check) => firstOf(journeys, check)) ??
+    accountOf(journeys)
   );
+}
+
+/** Whether the original run shows a cause that the shrunk run does not. */
+export function isOtherCause({ stage, defect }: Diagnosis, shrunk: Diagnosis | undefined): boolean {
+  return stage !== 'unknown' && (stage !== shrunk?.stage || defect !== shrunk.defect);
+}
+
+/** The steps that the diagnosis cites, and the others that touch the anomaly's data. */
+export function evidenceOf(input: MechanismInput): Evidence {
+  if (!hasRecordedCalls(input)) return { cited: [], related: [] };
+  const { events = [], main } = diagnose(input) ?? {};
+  const reference = (event: CauseEvent): StepReference => ({
+    at: event.action,
+    resource: event.kind === 'call' ? event.resource : '',
+  });
+  const cited = events
+    .filter(({ kind }) => ['call', 'reply', 'file', 'expiry', 'log'].includes(kind))
+    .map(reference);
+  const run = recordingOf({ ...input, actions: input.actions! });
+  const isOutage = anomalyTraits(input.anomaly).symptom === 'outage';
+  return {
+    cited,
+    main: main && reference(main),
+    related: isOutage ? [] : dataTrail(run, input.anomaly, cited),
+  };
 }

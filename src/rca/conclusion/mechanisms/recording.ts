@@ -1,13 +1,14 @@
 /** A recorded run as requests, calls and crashes. Unlike the displayed steps, it omits and folds nothing. */
 import type { FaultRecord } from '../../../core/faults/faults.ts';
 import { type History, NONE } from '../../../core/history/history.ts';
-import type { CallStack, ProgramAction } from '../../../core/program-action.ts';
+import type { ProgramAction } from '../../../core/program-action.ts';
+import { fileDescriber } from '../../steps/database-files.ts';
 import { type FileWrite, fileSteps } from '../../steps/file-steps.ts';
 import { type Message, messagesOf } from '../../steps/messages.ts';
 import { nativeNodesOf, withoutNativeReads } from '../../steps/native.ts';
-import { type Fields, fieldsOf } from '../facts.ts';
-import { injectedValue } from '../injected-value.ts';
 import { type Call, fileCalls, NEVER, networkCalls } from './calls.ts';
+import { type Connection, connectionsById } from './connections.ts';
+import type { CrashKind } from './diagnosis.ts';
 
 export interface RecordedRun {
   readonly history: History;
@@ -23,6 +24,7 @@ export interface Request {
   readonly f: string;
   readonly key: unknown;
   readonly value: unknown;
+  readonly result: unknown;
   /** What the key stands for, if the workload has a notation. */
   readonly subject: string | undefined;
   readonly outcome: 'ok' | 'fail' | 'info';
@@ -30,8 +32,6 @@ export interface Request {
   readonly node: string;
   readonly received: number;
   readonly responded: number;
-  /** The code that sent the response. */
-  readonly stack: CallStack;
   /** The calls that it caused, on any node. */
   readonly calls: readonly Call[];
 }
@@ -39,8 +39,10 @@ export interface Request {
 export interface Crash {
   readonly node: string;
   readonly at: number;
-  readonly how: 'lost power' | 'was killed' | 'was stopped' | 'exited';
+  readonly how: CrashKind;
 }
+
+export type FileAction = Extract<ProgramAction, { kind: 'file' }> & { readonly at: number };
 
 export class Recording {
   readonly actions: readonly ProgramAction[];
@@ -53,6 +55,10 @@ export class Recording {
   /** Includes the writes of native programs, which are not among the calls. */
   readonly fileWrites: readonly FileWrite[];
   readonly history: History;
+  readonly connections: ReadonlyMap<number | undefined, Connection>;
+  readonly #fileActions: readonly FileAction[];
+  readonly #starts: readonly { readonly node: string; readonly at: number }[];
+  readonly #describeFile: ReturnType<typeof fileDescriber>;
   readonly #requestsByIndex: ReadonlyMap<number | undefined, Request>;
 
   constructor({ history, faults, nodes, actions }: RecordedRun) {
@@ -63,7 +69,11 @@ export class Recording {
     const messages = messagesOf(this.actions);
     const isInternal = ({ from, to }: Message) => nodes.includes(from) && nodes.includes(to);
     const calls = [...networkCalls(messages.filter(isInternal)), ...fileCalls(this.actions, this.native)];
-    this.calls = calls.sort((a, b) => a.sent - b.sent);
+    this.calls = withObservedReads(
+      calls.sort((a, b) => a.sent - b.sent),
+      history,
+    );
+    this.connections = connectionsById(this.actions, this.calls, nodes);
     const caused = byOperation(this.calls);
     this.requests = [...byOperation(messages.filter((each) => !isInternal(each)))].flatMap(([index, own]) => {
       const exchange = exchangeOf(own, nodes);
@@ -74,6 +84,11 @@ export class Recording {
     this.#requestsByIndex = new Map(this.requests.map((request) => [request.index, request]));
     this.crashes = this.actions.flatMap(crashesOf);
     this.fileWrites = fileSteps(this.actions, this.native).writes;
+    this.#fileActions = this.actions.flatMap((each, at) => (each.kind === 'file' ? { ...each, at } : []));
+    this.#starts = this.actions.flatMap((each, at) =>
+      each.kind === 'lifecycle' && each.what.kind === 'started' ? { node: each.node, at } : [],
+    );
+    this.#describeFile = fileDescriber(actions);
   }
 
   msAt(moment: number): number {
@@ -89,11 +104,19 @@ export class Recording {
     return this.crashes.find((crash) => crash.node === node && crash.at > from && crash.at < until);
   }
 
-  hasRestarted(node: string, from: number): boolean {
-    return this.actions.some(
-      (each, at) =>
-        at > from && each.node === node && each.kind === 'lifecycle' && each.what.kind === 'started',
-    );
+  /** The node's last start before this moment, or -1. */
+  lastStart(node: string, before: number): number {
+    return this.#starts.findLast((each) => each.node === node && each.at < before)?.at ?? -1;
+  }
+
+  nextStart({ node, at }: Crash): number {
+    return this.#starts.find((each) => each.node === node && each.at > at)?.at ?? NEVER;
+  }
+
+  /** When the node's process at this moment began, or -1. */
+  lifeStart(node: string, before: number): number {
+    const crash = this.crashes.findLast((each) => each.node === node && each.at < before);
+    return Math.max(this.lastStart(node, before), crash?.at ?? -1);
   }
 
   /** The calls that a node sent between two moments. */
@@ -101,32 +124,36 @@ export class Recording {
     return this.calls.filter((call) => call.node === node && call.sent > from && call.sent < until);
   }
 
-  /** The sender and the recipient of each link, if the fault lists its links. */
-  linksOf(fault: FaultRecord): string[][] | undefined {
-    const { links } = injectedValue(this.history, fault);
-    return Array.isArray(links) ? links.map((link) => [link].flat().map(String)) : undefined;
+  fileActions(node: string, from: number, until: number): FileAction[] {
+    return this.#fileActions.filter((each) => each.node === node && each.at > from && each.at < until);
   }
 
-  /** What a packet fault does to its links. */
-  shapeOf(fault: FaultRecord): Fields {
-    return fieldsOf(injectedValue(this.history, fault).shape);
+  fileActionAt(at: number): FileAction {
+    return { ...this.actions[at], at } as FileAction;
   }
 
-  /** False if the fault lists its links, and none of them connects these two nodes. */
-  mayAffectLink(fault: FaultRecord, one: string, other: string): boolean {
-    return this.linksOf(fault)?.some((link) => link.includes(one) && link.includes(other)) ?? true;
+  fileName(node: string, path: string): string {
+    return this.#describeFile(node, path) ?? path;
   }
+}
 
-  /** The effective faults on any of these nodes between two moments. */
-  faultsOn(nodes: readonly string[], from: number, until: number): FaultRecord[] {
-    return this.faults.filter(
-      (fault) =>
-        fault.effectCount > 0 &&
-        fault.nodes.some((node) => nodes.includes(node)) &&
-        fault.atMs <= this.msAt(until) &&
-        (fault.untilMs ?? NEVER) >= this.msAt(from),
-    );
-  }
+/**
+ * Many APIs use POST for every call. A POST counts as a read if it is the first call of some read, and no
+ * node has written a file or made a call of its own that writes while it handled one.
+ */
+function withObservedReads(calls: readonly Call[], history: History): Call[] {
+  const operations = [...byOperation(calls)];
+  const shapes = new Set(
+    operations.flatMap(([index, [first]]) =>
+      history.accessAt(index) === 'read' && first!.command === 'POST' ? first!.shape : [],
+    ),
+  );
+  for (const [, own] of operations)
+    for (const { shape, peer, received, answered } of own.filter((call) => shapes.has(call.shape))) {
+      const handling = own.filter(({ node, sent }) => node === peer && sent > received && sent < answered);
+      if (answered !== NEVER && handling.some(({ kind }) => kind === 'write')) shapes.delete(shape);
+    }
+  return calls.map((call) => (shapes.has(call.shape) ? { ...call, kind: 'read', change: undefined } : call));
 }
 
 function byOperation<T extends Pick<Call, 'operation'>>(items: readonly T[]): Map<number, T[]> {
@@ -139,13 +166,14 @@ function byOperation<T extends Pick<Call, 'operation'>>(items: readonly T[]): Ma
   return groups;
 }
 
-type Exchange = Pick<Request, 'node' | 'received' | 'responded' | 'stack'>;
+type Exchange = Pick<Request, 'node' | 'received' | 'responded'>;
 
 function operationAt(history: History, index: number): Omit<Request, keyof Exchange | 'calls'> {
   const [f, key, value] = [history.fAt(index), history.keyAt(index), history.valueAt(index)];
   const outcome = history.pairOf(index) === NONE ? 'info' : history.outcomeOf(index);
   const subject = history.wordingAt(index)?.subject;
-  return { index, f, key, value, subject, outcome, isRead: history.accessAt(index) === 'read' };
+  const result = outcome === 'ok' ? history.valueAt(history.pairOf(index)) : undefined;
+  return { index, f, key, value, result, subject, outcome, isRead: history.accessAt(index) === 'read' };
 }
 
 /** If a client has tried several nodes, the last one has served the operation. */
@@ -160,15 +188,14 @@ function exchangeOf(messages: readonly Message[], nodes: readonly string[]): Exc
     node: last.to,
     received: delivered.find(({ to }) => to === last.to)!.received!.order,
     responded: response?.order ?? NEVER,
-    stack: response?.stack ?? [],
   };
 }
 
 function crashesOf(action: ProgramAction, at: number): Crash[] {
   if (action.kind !== 'lifecycle') return [];
   const { node, what } = action;
-  if (what.kind === 'exited') return [{ node, at, how: 'exited' }];
+  if (what.kind === 'exited') return [{ node, at, how: 'exit' }];
   if (what.kind !== 'killed') return [];
-  if (what.ending?.how === 'power') return [{ node, at, how: 'lost power' }];
-  return [{ node, at, how: what.ending?.how === 'stopped' ? 'was stopped' : 'was killed' }];
+  if (what.ending?.how === 'power') return [{ node, at, how: 'power' }];
+  return [{ node, at, how: what.ending?.how === 'stopped' ? 'stop' : 'kill' }];
 }

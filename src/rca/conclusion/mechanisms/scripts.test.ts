@@ -30,11 +30,7 @@ it.each([
 });
 
 it('follows an order through the scripts that take and carry it', () => {
-  expect(lostOrder((worker) => worker.loseRequest('redis', script(SHIP_AND_TAKE, '0')))).toBe(
-    'worker took submit 0 from redis with `EVAL {RPUSH shipped; LPOP pending} 0`, which returned [0].\n' +
-      'But the next step, `EVAL {RPUSH shipped; LPOP pending} 0 0`, never reached redis ' +
-      '(the connection was reset), and no node finished the work.',
-  );
+  expect(lostOrder((worker) => worker.loseRequest('redis', script(SHIP_AND_TAKE, '0')))).toMatchSnapshot();
 });
 
 it('does not call work unfinished that a script may have done while it took more', () => {
@@ -42,13 +38,13 @@ it('does not call work unfinished that a script may have done while it took more
     worker.call('redis', script(SHIP_AND_TAKE, '0'), ['1']);
     run.kill('worker');
   });
-  expect(text).toMatch(/^The last write for submit 0 was worker's `EVAL \{.*\} 0 0`/);
+  expect(text).toMatch(/^The cause is not known.*: worker got \[1\] from `EVAL \{.*\} 0 0`/);
 });
 
 it.each([[script(LIST)], ['EVALSHA abc 0']])('does not take the read %j for a write', (list) => {
-  expect(lostOrder(() => {}, list)).toMatch(/^The last write for submit 0 was worker's/);
+  expect(lostOrder(() => {}, list)).toMatch(/^The cause is not known.*: worker got \[0\]/);
 });
 
 it('names the only fault of a shrunk run that is not known to be minimal', () => {
-  expect(lostOrder((_, run) => run.pause('api'))).toMatch(/\nThe run's only fault is the pause of api at/);
+  expect(lostOrder((_, run) => run.pause('api'))).toMatch(/; the run's only fault is the pause of api at/);
 });

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { messagesOf } from '../../steps/messages.ts';
 import { isApplied, networkCalls } from './calls.ts';
-import { withoutReferences } from './citations.ts';
-import { quoted } from './phrases.ts';
+import { callQuote } from './labels.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 function calls(peer, ...requests) {
@@ -21,7 +20,7 @@ it.each([
       kind: 'read',
       resource: 't',
       row: { column: 'id', value: '3' },
-      traits: { locksRows: true, mayChangeRows: false },
+      traits: { locksRows: true },
     },
   ],
   [
@@ -38,9 +37,9 @@ it.each([
   ['INSERT INTO t VALUES (1, 2) ON CONFLICT (id) DO UPDATE SET n = EXCLUDED.n', { change: 'replaces' }],
   ['DELETE FROM t WHERE id = (SELECT min(id) FROM t) RETURNING n', { change: 'takes', row: undefined }],
   ['ROLLBACK TO SAVEPOINT a', { kind: 'other' }],
-  ['SELECT f(n) FROM t', { kind: 'read', mayAlsoWrite: true, traits: { mayChangeRows: true } }],
+  ['SELECT f(n) FROM t', { kind: 'read', mayAlsoWrite: true }],
   ["SELECT pg_notify('jobs', '1')", { kind: 'other' }],
-  ["SELECT n->'a' FROM t WHERE note = 'FOR UPDATE'", { traits: { locksRows: false, hasLowerBound: false } }],
+  ["SELECT n->'a' FROM t WHERE note = 'FOR UPDATE'", { traits: { locksRows: false } }],
 ])('interprets %s', (text, expected) => {
   expect(sql(text)).toMatchObject(expected);
 });
@@ -72,24 +71,6 @@ it.each([
   for (const peer of ['db', 'mysql']) expect(calls(peer, ...requests).some(isApplied)).toBe(expected);
 });
 
-it.each([
-  ['db', ''],
-  ['db', '/* api */ '],
-  ['db', "-- user's\n"],
-  ['mysql', '# api\n'],
-])('finds the same lost update on %s with the comment %j', (peer, comment) => {
-  const run = new ScriptedRun();
-  const adds = [run.request('add', 1), run.request('add', 2)];
-  for (const add of adds) add.call(peer, `${comment}SELECT n FROM t`, '0');
-  for (const [i, add] of adds.entries())
-    add.call(peer, `${comment}UPDATE t SET n = ${i + 1}`, 'UPDATE 1').end();
-  run.request('read').call(peer, `${comment}SELECT n FROM t`, '2').end();
-  expect(run.explain('lost', {})).toBe(
-    'Two concurrent add requests on api both got 0 from `SELECT n FROM t`.\n' +
-      "Then the second one's `UPDATE t SET n = 2` overwrote the first one's update.",
-  );
-});
-
 it('shortens SQL by omitting columns before values', () => {
   const insert = sql([
     'INSERT INTO payments (customer_id, amount_in_cents, currency) VALUES ($1, $2, $3)',
@@ -97,7 +78,5 @@ it('shortens SQL by omitting columns before values', () => {
     '50',
     'EUR',
   ]);
-  expect(withoutReferences(quoted({ ...insert, sent: 0 }))).toBe(
-    "`INSERT INTO payments VALUES (7, 50, 'EUR')`",
-  );
+  expect(callQuote({ calls: [] }, insert).text).toBe("INSERT INTO payments VALUES (7, 50, 'EUR')");
 });

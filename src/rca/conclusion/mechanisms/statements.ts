@@ -1,4 +1,4 @@
-/** What the mechanisms need to know about a request and its outcome, whatever its protocol. */
+/** What a diagnosis needs to know about a request and its outcome, whatever its protocol. */
 import type { Call as DecodedCall } from '../../../protocols/call.ts';
 import type { Access } from '../../../protocols/facts.ts';
 import type { Message } from '../../steps/messages.ts';
@@ -29,24 +29,17 @@ export interface Statement extends Pick<Access, 'kind' | 'change'>, SqlDetails, 
   readonly isFarewell?: boolean | undefined;
 }
 
-/** Many APIs use POST for every call, and then only the end of the path hints at its effect. */
-const READING_PATH = /\/(read|get|list|lookup|status)$/;
-const REPLACING_PATH = /\/(write|set|put)$/;
-
-export function statementOf({ call, session, title, body, isFarewell }: Message): Statement {
+export function statementOf({ call, session, title, body, isFarewell, response }: Message): Statement {
   const text = `${title} ${body}`.replaceAll(' ⏎', '').trim();
-  if (call?.protocol === 'http') return httpStatement(call, text);
+  if (call?.protocol === 'http') return { ...httpStatement(call, text), returned: response?.body ?? '' };
   if (call?.protocol === 'redis') return redisStatement(call, text);
-  // A handshake that has not led to a session counts as a failed attempt to connect.
-  if (call !== undefined && (session !== undefined || !call.isHandshake))
-    return sqlStatement(call, text.replace(`[${session}] `, ''));
+  if (call !== undefined) return sqlStatement(call, text.replace(`[${session}] `, ''));
   return { protocol: 'other', kind: 'other', text, resource: '', data: body, isFarewell };
 }
 
 function httpStatement({ command, facts, httpResponse }: DecodedCall, text: string): Statement {
   const resource = facts.writes[0] ?? facts.reads[0] ?? '';
-  const isRead = facts.kind === 'read' || (command === 'POST' && READING_PATH.test(resource));
-  const change = command === 'POST' && REPLACING_PATH.test(resource) ? 'replaces' : facts.change;
+  const isRead = facts.kind === 'read';
   const status = httpResponse?.status ?? 0;
   return {
     protocol: 'http',
@@ -55,7 +48,7 @@ function httpStatement({ command, facts, httpResponse }: DecodedCall, text: stri
     text,
     resource,
     data: text,
-    change: isRead ? undefined : change,
+    change: facts.change,
     isRejected: status >= 400 && !(isRead && status === 404),
   };
 }

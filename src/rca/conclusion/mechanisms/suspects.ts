@@ -2,6 +2,7 @@
 import { type AnomalySymptom, anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { citedOperations } from '../../../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
+import { fieldsOf } from '../facts.ts';
 import { type Call, isApplied, isSameData } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
 
@@ -29,13 +30,17 @@ const SUSPECTS_MAX = 40;
 /** A smaller number also occurs in the data of other requests, as a key or a count. */
 const DISTINCTIVE_MIN = 1000;
 
+export function lastObserver(run: Recording, { ops }: Anomaly): Request | undefined {
+  return run.requests
+    .filter(({ index, outcome }) => ops.includes(index) && outcome !== 'info')
+    .sort((a, b) => a.responded - b.responded)
+    .at(-1);
+}
+
 /** The witness's writes come first, and later writes before earlier ones. */
 export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   const witness = run.requests.filter(({ index }) => anomaly.ops.includes(index));
-  const observer = witness
-    .filter(({ outcome }) => outcome !== 'info')
-    .sort((a, b) => a.responded - b.responded)
-    .at(-1);
+  const observer = lastObserver(run, anomaly);
   if (observer === undefined || !witness.some(({ outcome }) => outcome === 'ok')) return [];
   const key = anomaly.key ?? observer.key;
   const writes = run.requests.filter(
@@ -46,7 +51,8 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   const attempts = writes.filter(({ value }) => id !== undefined && value === id);
   const { symptom } = anomalyTraits(anomaly);
   const common = { run, observer, symptom: symptomOfWrites(symptom, writes) };
-  const isInTime = ({ sent }: Call) => sent < observer.responded;
+  // A transfer that was still running when the observer responded is not an unfinished one.
+  const isInTime = ({ sent }: Call) => sent < observer.responded || symptom === 'partial';
   const cited = citedOperations(anomaly);
   const named = writes.filter(({ index }) => cited.includes(index));
   const single = (request: Request): Suspect => {
@@ -66,6 +72,13 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
       ...takers.map((each): Suspect => ({ ...single(each), symptom: 'inconsistent' })),
     ];
   }
+  const misapplied = (anomaly.misapplied?.writes ?? []).flatMap(({ op, effect }): Suspect[] => {
+    const request = run.requestOf({ operation: op });
+    return request ? [{ ...single(request), symptom: effect === 'lost' ? 'missing' : 'extra' }] : [];
+  });
+  if (misapplied.length > 0) return misapplied.slice(0, SUSPECTS_MAX);
+  // The witness of an overdraft is a single read.
+  if (symptom === 'overdrawn') return debits(writes, anomaly).slice(-SUSPECTS_MAX).reverse().map(single);
   // Such a witness is a sum, which does not say which of its writes went wrong. A crash takes the latest.
   if (named.length > SUSPECTS_MAX) {
     const crash = run.crashes.findLast(({ at }) => at < observer.received);
@@ -78,6 +91,11 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
   const others = includesOthers ? writes.filter((each) => !named.includes(each)) : [];
   return [...others, ...named].slice(-SUSPECTS_MAX).reverse().map(single);
+}
+
+function debits(transfers: readonly Request[], { detail }: Anomaly): Request[] {
+  const accounts = [fieldsOf(detail).accounts].flat().map((each) => String([each].flat()[0]));
+  return transfers.filter(({ value }) => accounts.includes(String(fieldsOf(value).from)));
 }
 
 function idOf({ detail }: Anomaly): unknown {
@@ -95,7 +113,7 @@ function symptomOfWrites(symptom: AnomalySymptom, writes: readonly Request[]): S
   return symptom === 'too-low' ? 'extra' : 'missing';
 }
 
-function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: boolean): Call[] {
+export function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: boolean): Call[] {
   const { key, value, node, received, responded } = attempts[0]!;
   const filed = new Set(
     attempts
@@ -105,9 +123,15 @@ function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: bo
   );
   // A worker may know a job by another id. With only one job, every change to the queue concerns that job.
   const isAlone = run.requests.every((each) => each.isRead || attempts.includes(each));
-  const queued = isAlone
-    ? attempts.flatMap(({ calls }) => calls).filter((call) => call.protocol !== 'file' && isApplied(call))
-    : [];
+  const puts = attempts
+    .flatMap(({ calls }) => calls)
+    .filter((call) => call.protocol !== 'file' && isApplied(call));
+  const queued = isAlone ? puts : [];
+  // A database may have given the only job an id of its own.
+  const ids = [value, ...queued.flatMap(({ rows = [] }) => (rows.length === 1 ? rows[0]!.slice(0, 1) : []))];
+  const carries = (call: Call): boolean => ids.some((id) => mentions(call, id));
+  /** The workers that have read the data from its queue, and have yet to remove it there. */
+  const fetchers = new Set<string>();
   return run.calls.filter((call) => {
     const cause = run.requestOf(call);
     const isOwn = cause !== undefined && attempts.includes(cause);
@@ -121,6 +145,11 @@ function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: bo
     if (isMisattributed && call.sent > received && call.sent < responded && mentions(call, value))
       return true;
     if (!isValueUnique) return isOwn;
+    if (cause?.node !== call.node && call.answered > received && puts.some((put) => isSameData(put, call))) {
+      const isFetch = call.kind === 'read' && ids.some((id) => hasWord(call.returned ?? '', id));
+      if (isFetch) fetchers.add(call.node);
+      if (isFetch || (call.change === 'removes' && fetchers.delete(call.node))) return true;
+    }
     if (
       call.answered > received &&
       isApplied(call) &&
@@ -129,14 +158,15 @@ function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: bo
     )
       return true;
     // A blocking pop is sent before the request whose data it returns.
-    if (call.change === 'takes') return call.answered > received && mentions(call, value);
+    if (call.change === 'takes') return call.answered > received && carries(call);
     // A snapshot or a compaction writes old data again.
     if (!isOwn && call.protocol === 'file' && call.change === 'replaces' && filed.has(call.node))
       return false;
     // Nothing shows that such a call of a reader wrote anything.
     if (cause?.isRead && call.change === 'unknown') return false;
-    const isBackground = cause === undefined || cause.isRead || call.sent > cause.responded;
-    return isOwn || (isBackground && call.kind === 'write' && call.sent > received && mentions(call, value));
+    const isBackground =
+      cause === undefined || cause.isRead || call.sent > cause.responded || fetchers.has(call.node);
+    return isOwn || (isBackground && call.kind === 'write' && call.sent > received && carries(call));
   });
 }
 

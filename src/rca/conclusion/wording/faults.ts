@@ -259,11 +259,15 @@ export function faultText(fact: FaultFact, when: string, nodes: readonly string[
   );
 }
 
+export function faultNoun(record: FaultRecord): string {
+  return KINDS.get(faultTraits(record).kind)?.noun ?? `"${record.nemesis}" fault`;
+}
+
 /** `3 partitions and 1 kill` */
 export function faultCounts(records: readonly FaultRecord[], kindsMax = KINDS_LISTED_MAX): string {
   const counts = new Map<string, number>();
   for (const record of records) {
-    const noun = KINDS.get(faultTraits(record).kind)?.noun ?? `"${record.nemesis}" fault`;
+    const noun = faultNoun(record);
     counts.set(noun, (counts.get(noun) ?? 0) + 1);
   }
   if (counts.size > kindsMax) return `${records.length} faults of ${counts.size} kinds`;

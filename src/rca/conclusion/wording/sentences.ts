@@ -1,8 +1,8 @@
 /** Arranges the facts before a failure in at most two sentences, in time order. */
 import type { ConclusionInput, Fact, Story } from '../facts.ts';
 import { clauseOf } from './clauses.ts';
-import { faultCounts, faultText } from './faults.ts';
-import { moment, sentence } from './phrases.ts';
+import { faultCounts } from './faults.ts';
+import { sentence } from './phrases.ts';
 
 /** While a sentence is longer than this, minor facts are left out. */
 const SENTENCE_CHARS_MAX = 175;
@@ -14,20 +14,10 @@ export function leadingSentences(story: Story, input: ConclusionInput): string[]
   return leadingSentences({ ...story, facts: story.facts.toSpliced(index, 1) }, input);
 }
 
-/** Adds the most suspicious step fault to the sentences of a mechanism, which name only confirmed faults. */
-export function withOwnHit(
-  mechanism: readonly string[],
-  { facts }: Story,
-  { nodes, faults, isShrunk }: ConclusionInput,
-): readonly string[] {
-  const fact = facts.find((each) => each.kind === 'fault' && each.ownHit !== undefined);
-  if (fact?.kind !== 'fault' || fact.isConfirmed || (isShrunk && faults.length === 1)) return mechanism;
-  // A fault at the API says nothing about a race between two workers.
-  const words = mechanism.join(' ').split(/[\s',;]+|\.(?= |$)/);
-  if (!words.includes(fact.ownHit!.hit.node)) return mechanism;
-  const lead = `the step faults, ${faultText(fact, `at ${moment(fact.atMs)}`, nodes)} (not confirmed as the cause).`;
-  const [first = '', second] = mechanism;
-  return [first, second === undefined ? `Among ${lead}` : `${second.slice(0, -1)}; among ${lead}`];
+export function withUnknownCause(sentences: readonly string[]): string[] {
+  const last = sentences.at(-1);
+  if (last === undefined) return ['The cause is not known.'];
+  return sentences.with(-1, `${last.replace(/\.$/, '')}; the cause in the code is not known.`);
 }
 
 function isMinor(fact: Fact): boolean {

@@ -425,7 +425,8 @@ export class Endpoint {
 
   #recordClose(error?: ErrnoCode): void {
     if (this.#isClosed || this.error !== null || this.machine.process === null) return;
-    this.#actions?.add(this.machine.id, { kind: 'close', ...this.#flow, ...(error && { error }) }, []);
+    const reason = error ? { error } : this.hasFin && !this.#closesFirst && ({ followsPeer: true } as const);
+    this.#actions?.add(this.machine.id, { kind: 'close', ...this.#flow, ...reason }, []);
   }
 
   #forgetIfDone(): void {

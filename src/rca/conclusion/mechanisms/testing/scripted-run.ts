@@ -1,8 +1,9 @@
 /** Writes the actions of a run by hand, with the real bytes of each protocol. Each step takes 1 ms. */
-import { expectTrueMechanism } from '../../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
+import { expectTrueDiagnosis } from '../../../../../reports/testing/conclusion/true-diagnosis.ts';
 import { History } from '../../../../core/history/history.ts';
 import { stepsOf } from '../../../steps/steps.ts';
-import { evidenceOf, mechanismOf } from '../mechanism.ts';
+import { diagnosisSentences } from '../../wording/diagnosis.ts';
+import { diagnose, evidenceOf } from '../mechanism.ts';
 
 const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'mysql', 'replica', 'redis', 'ledger', 'store'];
 
@@ -165,7 +166,7 @@ export class ScriptedRun {
     this.actions.push({ node, timeNs: this.timeNs, stack: [], ...detail });
   }
 
-  /** The handler's `end(type)` responds. */
+  /** The handler's `end(type, result)` responds. */
   request(f, value = null, node = 'api') {
     const op = { process: this.#ops.length, f, value };
     const index = this.#history.append({ ...op, type: 'invoke', timeNs: this.timeNs });
@@ -173,9 +174,9 @@ export class ScriptedRun {
     const call = new Task(this, 'client', index).send(node, `POST /${f}`);
     call.deliver();
     const handler = new Task(this, node, index);
-    handler.end = (type = 'ok') => {
+    handler.end = (type = 'ok', result = value) => {
       call.answer(type === 'ok' ? '200' : '500')();
-      this.#history.append({ ...op, type, timeNs: this.timeNs });
+      this.#history.append({ ...op, type, value: result, timeNs: this.timeNs });
       return handler;
     };
     return handler;
@@ -221,15 +222,26 @@ export class ScriptedRun {
   }
 
   record(isMinimal = false) {
-    return { history: this.#history, faults: this.faults, nodes: NODES, actions: this.actions, isMinimal };
+    return {
+      history: this.#history,
+      faults: this.faults,
+      nodes: NODES,
+      actions: [...this.actions],
+      isMinimal,
+    };
   }
 
-  /** The sentences for an anomaly whose witness has every operation. The oracle checks them as well. */
-  explain(type, detail, isMinimal = false, isShrunk = isMinimal) {
+  /** The diagnosis of an anomaly whose witness has every operation. The oracle checks it as well. */
+  diagnose(type, detail, isMinimal = false, isShrunk = isMinimal) {
     const anomaly = { type, message: '', ops: this.#ops, detail };
-    const sentences = mechanismOf({ ...this.record(isMinimal), anomaly, isShrunk }) ?? [];
-    expectTrueMechanism(sentences, this.record(isMinimal));
-    return sentences.join('\n');
+    const diagnosis = diagnose({ ...this.record(isMinimal), anomaly, isShrunk });
+    if (diagnosis !== undefined) expectTrueDiagnosis(diagnosis, this.record(isMinimal));
+    return diagnosis;
+  }
+
+  explain(...args) {
+    const diagnosis = this.diagnose(...args);
+    return diagnosis === undefined ? '' : diagnosisSentences(diagnosis).join('\n');
   }
 
   /** The steps that have an emphasis. */

@@ -1,0 +1,106 @@
+import { describe, expect, it } from 'vitest';
+import { ScriptedRun } from './testing/scripted-run.ts';
+
+const INSERT = 'INSERT INTO t VALUES (7)';
+const UPDATE = 'UPDATE t SET n = n + 1 WHERE id = 1';
+
+describe('an outage', () => {
+  function explained(before, handle = (add) => add, afterwards = () => {}) {
+    const run = new ScriptedRun();
+    run.outsideWitness(() => before(run));
+    for (const value of [1, 2, 3]) handle(run.request('add', value)).end('fail');
+    afterwards(run);
+    return run.explain('unavailable');
+  }
+  const resets = (run) => [1, 2].map(() => run.request('add', 7).loseRequest('db', INSERT, 12).end('fail'));
+  const insert = (run) => run.request('add', 7).call('db', INSERT, 'INSERT 0 1', 12).end();
+
+  it('is traced to the resets after which a node no longer called its database', () => {
+    expect(explained(resets)).toMatchSnapshot();
+  });
+
+  it('is not blamed on a node that has restarted, had no reset, or makes the call again', () => {
+    expect(explained((run) => [resets(run), run.kill('api')])).toBe('');
+    expect(explained(insert)).toBe('');
+    expect(explained(resets, undefined, insert)).toBe('');
+  });
+
+  it('names the call for which a node has waited since it reconnected', () => {
+    expect(
+      explained((run) => [resets(run), run.task('api').send('db', 'SELECT 1').deliver()]),
+    ).toMatchSnapshot();
+  });
+
+  it('names a transaction that an earlier request left open, unless that ended', () => {
+    const script = (last) => (run) =>
+      run
+        .request('add', 7)
+        .call('db', 'BEGIN')
+        .call('db', UPDATE, 'UPDATE 1', 4)
+        .call('db', last)
+        .end('fail');
+    const wait = (add) => {
+      add.send('db', UPDATE, 4).deliver();
+      return add;
+    };
+    expect(explained(script('SAVEPOINT a'), wait)).toMatchSnapshot();
+    expect(explained(script('ROLLBACK'), wait)).toMatch(/^A call kept failing/);
+  });
+
+  it('names a setting that the node did not repeat on its new connection', () => {
+    const script = (run) =>
+      run.task('api').call('db', 'SET search_path TO app', 'SET', 2).loseRequest('db', 'SELECT 1');
+    expect(explained(script, (add) => add.call('db', INSERT, 'ERROR', 12))).toMatchSnapshot();
+  });
+});
+
+describe('a lost job', () => {
+  function explained(work, put = 'RPUSH jobs 7', reply = '1') {
+    const run = new ScriptedRun();
+    const afterwards = work(run.task('worker'), run);
+    run.request('submit', 7).call('redis', put, reply).end();
+    if (typeof afterwards === 'function') afterwards();
+    run.request('effects').call('redis', 'SMEMBERS done', []).end();
+    return run.explain('lost-effect', { id: 7 });
+  }
+
+  it('is traced to a worker that reconnected, but did not wait for jobs again', () => {
+    expect(
+      explained((worker) => worker.loseRequest('redis', 'BLPOP jobs 0', 5).call('redis', 'PING', 'PONG')),
+    ).toMatchSnapshot();
+  });
+
+  it('is traced to a worker that gave up, with the line that it logged', () => {
+    const work = (worker, run) => {
+      run.add('worker', { kind: 'log', text: 'waiting' });
+      worker.loseRequest('redis', 'BLPOP jobs 0', 5);
+      for (const [node, text] of [
+        ['worker', 'giving up'],
+        ['worker', 'waiting'],
+        ['redis', 'loaded'],
+      ])
+        run.add(node, { kind: 'log', text });
+    };
+    expect(explained(work)).toMatchSnapshot();
+  });
+
+  it('is not blamed on a worker that still polls', () => {
+    const work = (worker) => {
+      worker.loseRequest('redis', 'LPOP jobs');
+      return () => worker.call('redis', 'LPOP jobs', 'nil');
+    };
+    expect(explained(work)).toMatch(/^The cause is not known/);
+  });
+});
+
+it('traces an exit to a broken connection only if it follows at once', () => {
+  const explained = (gapNs) => {
+    const run = new ScriptedRun();
+    run.request('add', 7).call('db', 'BEGIN', 'BEGIN', 2).loseReply('db', INSERT, 'INSERT 0 1', 3);
+    run.timeNs += gapNs;
+    run.kill('api', { kind: 'exited' });
+    return run.explain('node-exit', { node: 'api' });
+  };
+  expect(explained(0)).toMatchSnapshot();
+  expect(explained(1e9)).toBe('');
+});

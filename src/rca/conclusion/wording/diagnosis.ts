@@ -1,0 +1,340 @@
+/** Words a diagnosis as one or two sentences: what went wrong, and then its events in time order. */
+import type {
+  CauseEvent,
+  ConnectionEnding,
+  CrashKind,
+  Defects,
+  Diagnosis,
+  Obstacle,
+  Omission,
+  Quote,
+  Stage,
+} from '../mechanisms/diagnosis.ts';
+import { clipped, duration, listed, moment } from './phrases.ts';
+
+type EventOf<Kind> = Extract<CauseEvent, { kind: Kind }>;
+
+const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> } = {
+  checked: { 'out-of-order': 'A check and the write that relies on it are not atomic' },
+  sent: { missing: 'A request was acknowledged without its write' },
+  applied: {
+    missing: 'A write failed, and nothing made up for it',
+    repeated: 'A write was made twice',
+    'out-of-order': 'A later write got a lower timestamp than an earlier one',
+  },
+  committed: {
+    missing: 'A write was not committed, and nothing made up for it',
+    'out-of-order': 'A statement did not run in the transaction of its own request',
+  },
+  acknowledged: {
+    missing: 'A write took effect although its request was reported as failed',
+    'out-of-order': 'A request was acknowledged before its write had taken effect',
+  },
+  durable: {
+    missing: 'A write was acknowledged before it was durable',
+    'out-of-order': "A file's content was given up before its replacement was durable",
+  },
+  restored: {
+    missing: 'A restart left out stored data',
+    repeated: 'A restart read a write from two files',
+    'out-of-order': 'A write was appended to the rest of a torn record',
+  },
+  handed: {
+    missing: 'A worker stopped receiving work',
+    repeated: 'A job was handed out twice',
+    'out-of-order': "A reader's cursor passed a row that was committed late",
+  },
+  finished: {
+    missing: 'Work was begun and never finished',
+    'out-of-order': 'A read came between two writes that belong together',
+  },
+  retained: {
+    missing: 'A stored write was erased or replaced',
+    'out-of-order': 'An update was lost, because another one was based on the value before it',
+  },
+  observed: {
+    missing: 'A read was answered from a copy that lacked the write',
+    'out-of-order': 'The queries of one read saw different states',
+  },
+  returned: {
+    missing: 'A read succeeded with a result that its query had not given',
+    'out-of-order': 'A read was answered with the reply to another request',
+  },
+  resumed: {
+    missing: 'A node stopped calling a node that it needs',
+    repeated: 'A call kept failing',
+    'out-of-order': 'A transaction was left open, and holds up later requests',
+  },
+  handled: { missing: 'A node exited right after an error' },
+  unknown: { unknown: 'The cause is not known, and the run shows only these steps' },
+};
+
+const FAMILIAR_NAMES = {
+  'stale-fill': 'An old value was put into the cache after its invalidation',
+  'torn-record': 'A node could not start with a torn record in its file',
+} as const;
+
+const CRASHES: Readonly<Record<CrashKind, string>> = {
+  power: 'lost power',
+  kill: 'was killed',
+  stop: 'was stopped',
+  exit: 'exited',
+};
+const FILE_VERBS: Readonly<Record<string, string>> = {
+  unlink: 'deleted',
+  rename: 'renamed',
+  truncate: 'truncated',
+};
+const FAULTS_NAMED_MAX = 3;
+const CONTENT_CHARS_MAX = 48;
+const LOG_CHARS_MAX = 100;
+/** A shorter gap between two events is an ordinary latency. */
+const NOTABLE_GAP_MS = 200;
+
+export function headline({ stage, defect, name }: Diagnosis): string {
+  return name ? FAMILIAR_NAMES[name] : (HEADLINES[stage] as Readonly<Record<string, string>>)[defect]!;
+}
+
+export function diagnosisSentences(diagnosis: Diagnosis): string[] {
+  const { events } = diagnosis;
+  const middle = Math.max(1, Math.floor(events.length / 2));
+  const split = isQualifier(events[middle], events[middle - 1]) ? middle + 1 : middle;
+  const [first, rest] = [narrated(events, 0, split), narrated(events, split, events.length)];
+  const faults = otherFaultsText(diagnosis);
+  const then = timeText(events[split], events.slice(0, split)) === '' ? 'then ' : '';
+  const second = [rest && then + rest, faults].filter(Boolean).join('; ');
+  return [
+    `${headline(diagnosis)}: ${first}.`,
+    ...(second === '' ? [] : [`${second[0]!.toUpperCase()}${second.slice(1)}.`]),
+  ];
+}
+
+/** Consecutive actions of one node share their subject. */
+function narrated(events: readonly CauseEvent[], from: number, until: number): string {
+  const groups: string[][] = [];
+  for (let i = from; i < until; i++) {
+    const [event, previous, earlier] = [events[i]!, events[i - 1], events.slice(0, i)];
+    const [time, group] = [timeText(event, earlier), groups.at(-1)];
+    if (group && isQualifier(event, previous)) group.push(`${group.pop()}, without having ${omitted(event)}`);
+    else if (group && time === '' && isAction(event) && isAction(previous!) && previous!.node === event.node)
+      group.push(clause(event, earlier));
+    else groups.push([`${time}${isAction(event) ? `${event.node} ` : ''}${clause(event, earlier)}`]);
+  }
+  return groups
+    .map((group) => (group.length === 1 ? group[0] : `${group.slice(0, -1).join(', ')}, and ${group.at(-1)}`))
+    .join('; ');
+}
+
+/** An omission may say what a node had not done when it crashed or responded. */
+function isQualifier(
+  event: CauseEvent | undefined,
+  previous: CauseEvent | undefined,
+): event is EventOf<'omission'> {
+  if (
+    event?.kind !== 'omission' ||
+    previous?.node !== event.node ||
+    (previous.kind !== 'crash' && previous.kind !== 'response')
+  )
+    return false;
+  return event.what === 'call' ? event.basis === 'others' : ['store', 'write', 'ask'].includes(event.what);
+}
+
+/** The clause of an action has no subject, because that is the event's node. */
+function isAction(event: CauseEvent): boolean {
+  if (event.kind === 'call') return event.fate === 'done' || event.fate === 'committed';
+  return event.kind === 'file'
+    ? event.error === undefined
+    : !['loss', 'expiry', 'disconnect'].includes(event.kind);
+}
+
+/** Empty, or the start of a clause. */
+function timeText(event: CauseEvent | undefined, earlier: readonly CauseEvent[]): string {
+  if (
+    event === undefined ||
+    earlier.length === 0 ||
+    !['call', 'reply', 'response', 'file'].includes(event.kind)
+  )
+    return '';
+  const own = earlier.findLast(
+    ({ node, kind }) => node === event.node && kind !== 'omission' && kind !== 'loss',
+  );
+  if (own?.kind === 'crash') return 'after its restart, ';
+  const gapMs = event.atMs - earlier.at(-1)!.atMs;
+  return gapMs < NOTABLE_GAP_MS ? '' : `${duration(gapMs)} later, `;
+}
+
+function otherFaultsText({ otherFaults, events }: Diagnosis): string {
+  if (otherFaults === undefined) return '';
+  const { labels, areNeeded } = otherFaults;
+  const also = events.some(({ faults }) => faults?.length) ? 'also ' : '';
+  const names = labels.slice(-FAULTS_NAMED_MAX).map(({ name }) => name);
+  if (!areNeeded) return `the run's only fault is ${names[0]}`;
+  if (labels.length <= FAULTS_NAMED_MAX) return `the failure ${also}needs ${listed(names)}`;
+  return `the failure ${also}needs ${labels.length} faults, of which the last is ${names.at(-1)}`;
+}
+
+function clause(event: CauseEvent, earlier: readonly CauseEvent[]): string {
+  const { node } = event;
+  switch (event.kind) {
+    case 'call':
+      return callClause(event, earlier);
+    case 'reply': {
+      const isCited = earlier.some(({ action }) => action === event.action);
+      const call = isCited ? 'that earlier call' : `another request's ${quoted(event)}`;
+      return `received ${event.reply}, which was ${event.peer}'s reply to ${call}`;
+    }
+    case 'file':
+      return fileClause(event, purpose(event, earlier));
+    case 'response':
+      if (event.result !== undefined) return `answered ${operationName(event, earlier)} with ${event.result}`;
+      if (event.outcome === 'ok') return `acknowledged ${operationName(event, earlier)}`;
+      return `answered ${operationName(event, earlier)} with an error`;
+    case 'crash':
+      return `${CRASHES[event.how]} at ${moment(event.atMs)}${event.prevented ? `, just before ${quoted(event.prevented)}` : ''}`;
+    case 'loss':
+      return lossClause(event);
+    case 'expiry':
+      return event.ttlMs === undefined
+        ? `${node} deleted the key \`${event.key}\` by itself (an expiry or an eviction)`
+        : `the key \`${event.key}\` expired after its ${duration(event.ttlMs)}`;
+    case 'disconnect':
+      return disconnectClause(event);
+    case 'reconnect':
+      return `connected to ${event.peer} again${event.isAnswered ? '' : ', but never received anything on that connection'}`;
+    case 'log':
+      return `logged "${clipped(event.text, LOG_CHARS_MAX)}"`;
+    case 'omission':
+      return `never ${omitted(event)}`;
+    case 'overlap':
+      return `received ${operationName(event, earlier)} while it was handling ${event.other.name}`;
+  }
+}
+
+function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): string {
+  const { node, peer, access, fate, reply, isOfCommit, connection, count = 1 } = event;
+  const previous = earlier.findLast((each) => each.kind === 'call');
+  const isRepeat =
+    previous?.text === event.text && previous.site === event.site && earlier.at(-1)!.kind !== 'omission';
+  const noun = access === 'read' ? 'call' : access;
+  const where =
+    connection === undefined || previous === undefined
+      ? ''
+      : ` on ${connection === 'same' ? 'the same' : 'another'} connection`;
+  const [statement, tail] = [isRepeat ? `the same ${noun}` : quoted(event), purpose(event, earlier) + where];
+  const owned = isRepeat ? `${statement} of ${node}${tail}` : `${node}'s ${statement}${tail}`;
+  const subject = isOfCommit ? `the commit of ${owned}` : owned;
+  const onPeer = previous?.peer === peer ? '' : ` on ${peer}`;
+  const why = obstacleText(event, count === 1 ? [] : [`${count} calls ended like this`]);
+  switch (fate) {
+    case 'done':
+      if (access === 'write') return `ran ${statement}${onPeer}${tail}`;
+      return reply === ''
+        ? `sent ${statement} to ${peer}${tail}`
+        : `got ${reply} from ${statement}${onPeer}${tail}`;
+    case 'committed':
+      return access === 'read' ? `got ${reply} from ${statement}${tail}` : `committed ${statement}${tail}`;
+    case 'void':
+      return `${owned} had no effect (the reply was ${reply})`;
+    case 'rejected':
+      return `${subject} failed with "${reply}"${why}`;
+    case 'undelivered':
+      return `${subject} did not reach ${peer}${why}`;
+    case 'unanswered':
+      return `${subject} got no reply${why}`;
+    case 'reply-lost':
+      return `${peer} ${isOfCommit ? 'committed' : 'executed'} ${owned}, but ${node} got no reply${why}`;
+    case 'partial':
+      return `${subject} got only a part of its reply${why}`;
+    case 'rolled-back':
+      return `${owned} was rolled back`;
+    case 'uncommitted':
+      return `${owned} was left in an open transaction${why}`;
+  }
+}
+
+function disconnectClause(event: EventOf<'disconnect'>): string {
+  const { node, peer, obstacle, count, atMs, site } = event;
+  const when = `${count === 1 ? '' : `${count} times, last `}at ${moment(atMs)}`;
+  if (obstacle.ending !== 'refused')
+    return `${node}'s connection to ${peer} ended ${when}${obstacleText(event)}`;
+  const reason = obstacle.peerCrash ? `, because ${peer} was down` : '';
+  return `${node}'s attempt to connect to ${peer}${site ? ` (${site})` : ''} was refused ${when}${reason}`;
+}
+
+/** Empty, or in parentheses after a space. */
+function obstacleText(
+  { node, peer, obstacle }: { readonly node: string; readonly peer: string; readonly obstacle: Obstacle },
+  notes: readonly string[] = [],
+): string {
+  const { peerCrash, ending, fault } = obstacle;
+  const endings: Record<ConnectionEnding, string> = {
+    refused: 'the connection was refused',
+    reset: 'the connection was reset',
+    'timed-out': 'the connection timed out',
+    closed: `the connection was closed from ${peer}'s side`,
+    abandoned: `${node} closed the connection`,
+  };
+  const parts = [peerCrash && `${peer} ${CRASHES[peerCrash]}`, ending && endings[ending], ...notes].filter(
+    Boolean,
+  );
+  return (fault ? ` during ${fault.name}` : '') + (parts.length === 0 ? '' : ` (${parts.join('; ')})`);
+}
+
+function fileClause({ node, call, files, text, site, error }: EventOf<'file'>, tail: string): string {
+  const where = `${files.join(' to ')}${site ? ` (${site})` : ''}${tail}`;
+  if (error !== undefined)
+    return `${node}'s ${call} ${call === 'write' ? 'to' : 'of'} ${where} failed with ${error}`;
+  // The newest records of a file are at its end.
+  const end = text.length > CONTENT_CHARS_MAX ? `…${text.slice(1 - CONTENT_CHARS_MAX)}` : text;
+  const content = text === '' ? '' : `\`${end.replaceAll('`', '…')}\` `;
+  if (call === 'write') return `wrote ${content}to ${where}`;
+  return call === 'read' ? `read ${content}from ${where}` : `${FILE_VERBS[call] ?? call} ${where}`;
+}
+
+function lossClause({ file, what, newDirectory }: EventOf<'loss'>): string {
+  if (what === 'write' || what === 'part')
+    return `the write to ${file} was ${what === 'part' ? 'partly ' : ''}lost, because it was not synced`;
+  const unsynced =
+    newDirectory === undefined ? 'its directory' : `the parent of the new directory ${newDirectory}`;
+  return `${what === 'name' ? `${file} was gone` : `an older ${file} came back`}, because ${unsynced} was not synced`;
+}
+
+/** A phrase that can follow both "never" and "without having". */
+function omitted(omission: Omission): string {
+  switch (omission.what) {
+    case 'store':
+      return 'stored it on disk or on another node';
+    case 'write':
+      return 'made any write for it';
+    case 'read':
+      return `read ${omission.file} after its restart`;
+    case 'ask':
+      return `asked ${omission.peer}`;
+    case 'use':
+      return `sent another read or write to ${omission.peer}`;
+    case 'reconnect':
+      return `tried to connect to ${omission.peer} again`;
+    case 'call':
+      return omission.basis === 'before'
+        ? `sent a call like ${quoted(omission)} again`
+        : `made its usual next call, one like ${quoted(omission)}`;
+  }
+}
+
+function quoted({ text, site }: Quote): string {
+  return `\`${text}\`${site ? ` (${site})` : ''}`;
+}
+
+/** Names the event's operation after a space, unless the previous event with an operation has the same. */
+function purpose(event: CauseEvent, earlier: readonly CauseEvent[]): string {
+  const previous = earlier.findLast(({ operation }) => operation !== undefined)?.operation;
+  return event.operation === undefined || event.operation.index === previous?.index
+    ? ''
+    : ` for ${operationName(event, earlier)}`;
+}
+
+/** Two operations have the same name if a client retries one, or if they happen to be equal. */
+function operationName({ operation }: CauseEvent, earlier: readonly CauseEvent[]): string {
+  const first = earlier.find((each) => each.operation?.name === operation!.name)?.operation ?? operation!;
+  return first.index === operation!.index ? first.name : `a second ${first.name}`;
+}
