@@ -81,6 +81,13 @@ export const LAYERS: readonly Layer[] = [
   },
 ];
 
+/** Within the layer `deployments`: the directories that each of these may not import. */
+const SEPARATE_DEPLOYMENTS: Readonly<Record<string, readonly string[]>> = {
+  project: ['compose', 'docker', 'kubernetes', 'sim'],
+  kubernetes: ['compose'],
+  compose: ['kubernetes'],
+};
+
 /** Kinds of plug-ins, with the kinds whose public files they may import. */
 const PLUG_INS: Readonly<Record<string, readonly string[]>> = {
   targets: ['targets', 'workloads', 'checkers'],
@@ -161,7 +168,17 @@ function problemOf(source: Source, target: string, project: Project): Problem | 
     return { problem: `imports the test file ${target}`, fix };
   }
   const kind = kindOf(source.path);
-  return kind in PLUG_INS ? plugInProblem(source.path, target, project) : layerProblem(source.path, target);
+  if (kind in PLUG_INS) return plugInProblem(source.path, target, project);
+  return layerProblem(source.path, target) ?? deploymentProblem(source.path, target);
+}
+
+function deploymentProblem(file: string, target: string): Problem | undefined {
+  const [own = '', other = ''] = [file, target].map((path) => /^src\/deployments\/([^./]+)/.exec(path)?.[1]);
+  if (!SEPARATE_DEPLOYMENTS[own]?.includes(other)) return undefined;
+  return {
+    problem: `imports ${target}: deployments/${own} may not import deployments/${other}`,
+    fix: 'Move what the deployments share into src/deployments/project, and pass the rest in as a driver',
+  };
 }
 
 function layerProblem(file: string, target: string): Problem | undefined {

@@ -10,12 +10,16 @@ import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
+import { Egress } from '../project/egress.ts';
+import { PublishedPorts } from '../project/published-ports.ts';
+import { QuietPeriods, quietRequestIn } from '../project/quiet-periods.ts';
+import { projectStartTimeoutS, SETUP_COMPLETE, serviceWording, untilPortsOpen } from '../project/startup.ts';
+import { type CommandClients, commandClients, sparedOf } from '../project/test-commands/command-clients.ts';
+import { ServiceProber } from '../project/test-commands/service-prober.ts';
 import { ExistingTests } from '../server/existing-tests.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
-import { Egress } from './egress.ts';
 import { holdPauseLease } from './faults/pause-lease.ts';
-import { QuietPeriods, quietRequestIn } from './faults/quiet-periods.ts';
 import { ServiceFaults } from './faults/service-faults.ts';
 import { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
@@ -23,25 +27,12 @@ import { type Replica, unsupported } from './model.ts';
 import { type Addresses, destinationAt, type OwnSubnet, peersOf, type SidecarAgent } from './network.ts';
 import { OutsideHosts } from './outside-hosts.ts';
 import { outputDirectory } from './project.ts';
-import { PublishedPorts } from './published-ports.ts';
 import { RunningProject } from './running-project.ts';
 import { ServiceNode } from './service-node.ts';
-import {
-  awaitedBy,
-  jobsOf,
-  mayFinish,
-  neededBy,
-  projectStartTimeoutS,
-  SETUP_COMPLETE,
-  serviceWording,
-  sparedOf,
-} from './service-roles.ts';
+import { awaitedBy, jobsOf, mayFinish, neededBy } from './service-roles.ts';
 import { composeTarget, type Stack } from './stack.ts';
-import { untilPortsOpen, untilReady } from './startup.ts';
-import { type CommandClients, commandClients } from './test-commands/command-clients.ts';
-import { EngineCommands } from './test-commands/engine-commands.ts';
-import { findCommands } from './test-commands/find-commands.ts';
-import { ServiceProber } from './test-commands/service-prober.ts';
+import { untilReady } from './startup.ts';
+import { EngineCommands, findCommands } from './test-commands/engine-commands.ts';
 
 /** Any number works: each sidecar has its own network namespace. */
 const NETWORK_ID = 7000;

@@ -4,7 +4,7 @@ import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
-import { LastLines } from './last-lines.ts';
+import { LastLines } from '../project/last-lines.ts';
 
 /** The engine's prefix of each log entry. */
 const TIMESTAMP = /^(\S{19})\.(\d{9})Z /;

@@ -3,8 +3,8 @@ import { BlockList, isIPv6 } from 'node:net';
 import type { NodeId } from '../../core/node.ts';
 import type { AgentClient } from '../linux/agent-client.ts';
 import type { Peers } from '../linux/network/protocol.ts';
-import type { Destination } from './egress.ts';
-import type { SidecarCalls } from './sidecar-protocol.ts';
+import type { Destination } from '../project/egress.ts';
+import type { SidecarCalls } from '../project/sidecar/protocol.ts';
 
 export type SidecarAgent = AgentClient<SidecarCalls>;
 

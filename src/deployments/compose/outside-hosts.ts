@@ -1,7 +1,7 @@
 /** Finds out what has an address outside a project, and whether `share` names it. */
 import { isIP, isIPv6, SocketAddress } from 'node:net';
 import type { NodeId } from '../../core/node.ts';
-import type { Destination } from './egress.ts';
+import type { Destination } from '../project/egress.ts';
 
 const REMEMBER_MS = 5000;
 

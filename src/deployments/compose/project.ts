@@ -8,8 +8,8 @@
 import type { NodeId } from '../../core/node.ts';
 import type { Labels } from '../docker/labels.ts';
 import { assertionEnvironment } from '../linux/assertion-files.ts';
-import { MAIN_OUTPUT } from './assertion-output.ts';
-import { STOP_FAULTS } from './faults/quiet-periods.ts';
+import { STOP_FAULTS } from '../project/quiet-periods.ts';
+import { MAIN_OUTPUT } from '../project/sidecar/assertion-output.ts';
 import {
   type ComposeModel,
   type ComposeResource,

@@ -7,14 +7,14 @@ import type { NodeId } from '../../core/node.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import type { BackendEvents, ManagedNode } from '../linux/backend.ts';
+import type { PublishedPorts } from '../project/published-ports.ts';
+import type { QuietPeriods } from '../project/quiet-periods.ts';
 import { ContainerLog } from './container-log.ts';
 import { execIn } from './exec.ts';
-import type { QuietPeriods } from './faults/quiet-periods.ts';
 import type { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
 import { type ComposeHook, type ComposeService, type Replica, unescaped } from './model.ts';
 import type { SidecarAgent } from './network.ts';
-import type { PublishedPorts } from './published-ports.ts';
 import { givenUpText, jobHint } from './service-roles.ts';
 import { stopContainer } from './stop-container.ts';
 

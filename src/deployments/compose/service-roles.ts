@@ -2,15 +2,10 @@
 import { BadInputError } from '../../core/errors.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
-import { traitsOf } from '../../target/kinds.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { listIn } from './isolation/sharing.ts';
 import type { ComposeService, Replica } from './model.ts';
 import type { Stack } from './stack.ts';
-import type { FoundCommand } from './test-commands/find-commands.ts';
-
-/** The line with which a service says that the load may begin. */
-export const SETUP_COMPLETE: RegExp = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
 
 /** The services that run to completion during startup. Those that the setting names are nodes too. */
 export function jobsOf({ settings }: ClusterSpec, { replicas }: Stack): string[] {
@@ -32,11 +27,6 @@ export function mayFinish(
   }: Readonly<Record<'isJob' | 'hasCommands' | 'hasHealthCheck', boolean>>,
 ): boolean {
   return isJob || !(hasCommands || hasHealthCheck || ports !== undefined);
-}
-
-/** The limit on the start of all services: `--start-timeout`, or else the project's setting. */
-export function projectStartTimeoutS(spec: Pick<ClusterSpec, 'startTimeoutS' | 'settings'>): number {
-  return spec.startTimeoutS ?? Number(spec.settings.startTimeoutS);
 }
 
 export function jobHint({ service }: Replica): string {
@@ -66,22 +56,6 @@ export function neededBy(service: ComposeService, { model, replicas }: Stack): N
   return replicas.filter((each) => !each.isJob && names.has(each.service)).map(({ id }) => id);
 }
 
-/** Services with test commands get no faults, unless the user has selected the nodes. */
-export function sparedOf(
-  spec: ClusterSpec,
-  nodes: readonly unknown[],
-  found: readonly FoundCommand[],
-): Set<NodeId> {
-  const spared = new Set(spec.hasSelectedNodes ? [] : found.map(({ service }) => service));
-  if (spec.needs.length === 0 || spared.size < nodes.length) return spared;
-  const { noun } = traitsOf(spec.target);
-  throw new BadInputError(
-    'bad-option',
-    `every ${noun} contains test commands, and such ${noun}s get no faults by default; ` +
-      `name the ones to inject faults into with --nemesis-targets (${[...spared].join(', ')})`,
-  );
-}
-
 /** The jobs that differ in the next version, in the order in which they run. */
 export function upgradedJobs(stack: Stack): Replica[] {
   return inStartOrder(stack).filter(({ isJob, service }) => isJob && stack.next?.services.includes(service));
@@ -92,13 +66,4 @@ export function inStartOrder({ model, replicas }: Stack): Replica[] {
   const depthOf = (service: string): number =>
     1 + Math.max(0, ...Object.keys(model.services![service]?.depends_on ?? {}).map(depthOf));
   return replicas.toSorted((a, b) => depthOf(a.service) - depthOf(b.service));
-}
-
-/** How the supervisor's messages name a service, and the limit of its start that is in force. */
-export function serviceWording({ target, startTimeoutS }: Pick<ClusterSpec, 'target' | 'startTimeoutS'>): {
-  readonly noun: string;
-  readonly timeoutName: string;
-} {
-  const timeoutName = startTimeoutS === undefined ? '--set startTimeoutS=N' : '--start-timeout';
-  return { noun: traitsOf(target).noun, timeoutName };
 }

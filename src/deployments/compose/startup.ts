@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError } from '../../core/errors.ts';
 import { excerptOf } from './exec.ts';
-import { PORTS_MS_MAX } from './published-ports.ts';
 import type { ServiceNode } from './service-node.ts';
 import { jobHint } from './service-roles.ts';
 
@@ -74,20 +73,6 @@ export async function untilReady({
     await sleep(POLL_MS);
   }
   throw new FaultlineError('start-timeout', 'the run ended before the project was ready');
-}
-
-/** Lets the probes see what the ports do before the first fault. A port that stays closed is not an error. */
-export async function untilPortsOpen(
-  nodes: readonly Pick<ServiceNode, 'ports' | 'view' | 'probe'>[],
-  signal: AbortSignal,
-): Promise<void> {
-  const endMs = performance.now() + PORTS_MS_MAX;
-  while (!signal.aborted && performance.now() < endMs) {
-    const starting = nodes.filter(({ ports, view }) => ports?.mayBeStarting && view.state === 'up');
-    if (starting.length === 0) return;
-    await Promise.all(starting.map((node) => node.probe()));
-    await sleep(POLL_MS);
-  }
 }
 
 async function pendingOf(node: ServiceNode, jobs: readonly string[]): Promise<Pending | null> {

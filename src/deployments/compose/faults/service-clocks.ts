@@ -2,7 +2,7 @@
 import type { ClockFaults, Effect, Strobe } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { ClockChange } from '../../linux/protocol.ts';
-import type { QuietPeriods } from './quiet-periods.ts';
+import type { QuietPeriods } from '../../project/quiet-periods.ts';
 import { IN_QUIET_PERIOD } from './service-disks.ts';
 import type { ServiceEquipment } from './service-equipment.ts';
 

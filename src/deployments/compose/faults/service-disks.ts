@@ -2,8 +2,8 @@
 import type { DiskDamage, DiskFaults, Effect, Repair } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { AgentDiskFaults } from '../../linux/agent-disk.ts';
+import type { QuietPeriods } from '../../project/quiet-periods.ts';
 import type { ServiceNode } from '../service-node.ts';
-import type { QuietPeriods } from './quiet-periods.ts';
 import type { ServiceEquipment } from './service-equipment.ts';
 
 export const IN_QUIET_PERIOD: Effect = { count: 0, evidence: {} };

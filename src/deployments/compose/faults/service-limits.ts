@@ -12,8 +12,8 @@ import {
   type Throttling,
   untilOomExitIsReported,
 } from '../../linux/resource-faults.ts';
+import type { QuietPeriods } from '../../project/quiet-periods.ts';
 import type { ServiceNode } from '../service-node.ts';
-import type { QuietPeriods } from './quiet-periods.ts';
 
 const MIB = 1024 ** 2;
 /** The smallest limit that Docker accepts. */

@@ -1,9 +1,8 @@
 /** The fields of a service that reach beyond its container: to the host, or to containers of others. */
+import { HOST_CAPABILITIES } from '../../project/host-capabilities.ts';
 import { type ComposeService, without } from '../model.ts';
 import type { Sharing } from './sharing.ts';
 
-/** They act on the kernel or the hardware, which no namespace confines. */
-export const HOST_CAPABILITIES: RegExp = /^(CAP_)?(ALL|SYS_(ADMIN|BOOT|MODULE|RAWIO|TIME))$/i;
 const HOST_GATEWAY = /([=:])host-gateway$/;
 /** Loopback, so that connections meant for the host end in the service's own namespace. */
 export const NO_HOST = '127.0.0.254';

@@ -1,16 +1,26 @@
 /** Executes test commands in the containers of an engine. */
+
 import { randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import type { Container } from 'dockerode';
 import type { NodeId } from '../../../core/node.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
+import { statusOf } from '../../docker/engine.ts';
 import { assertionEnvironment } from '../../linux/assertion-files.ts';
 import { MARKER_VARIABLE } from '../../linux/cleanup/resources.ts';
+import type { CommandContainers } from '../../project/test-commands/command-runner.ts';
+import {
+  commandsAmong,
+  type FoundCommand,
+  pathOf,
+  TEST_DIRECTORY,
+  type TemplateFile,
+} from '../../project/test-commands/find-commands.ts';
 import { exitCodeOf } from '../exec.ts';
 import { outputDirectory } from '../project.ts';
 import type { RunningProject } from '../running-project.ts';
 import type { ServiceNode } from '../service-node.ts';
-import type { CommandContainers } from './command-runner.ts';
-import { type FoundCommand, pathOf } from './find-commands.ts';
 
 const SIGKILL_EXIT = 137;
 
@@ -78,4 +88,26 @@ async function diedWith(node: ServiceNode, exitCode: number | null): Promise<boo
   if (exitCode !== SIGKILL_EXIT) return false;
   const { Running, Restarting } = await node.state();
   return !Running || Restarting;
+}
+
+/** Lists the test commands in a container through the engine's archive API, which needs no shell. */
+export async function findCommands(service: NodeId, container: Container): Promise<FoundCommand[]> {
+  let archive: NodeJS.ReadableStream;
+  try {
+    // The trailing slash follows a symbolic link.
+    archive = await container.getArchive({ path: `${TEST_DIRECTORY}/` });
+  } catch (error) {
+    if (statusOf(error) === 404) return [];
+    throw error;
+  }
+  const entries = (await import('tar-stream')).extract();
+  const files: TemplateFile[] = [];
+  entries.on('entry', ({ name, type, mode = 0 }, content, next) => {
+    const [, template = '', command = '', ...deeper] = name.split('/');
+    if (type !== 'directory' && deeper.length === 0)
+      files.push({ template, service, command, isExecutable: (mode & 0o111) !== 0 });
+    content.on('end', next).resume();
+  });
+  await pipeline(archive, entries);
+  return commandsAmong(files);
 }

@@ -1,7 +1,7 @@
 /** The decisions of the fence, with a fake cluster. `test/kubernetes` tests the packet filter. */
 import { Readable } from 'node:stream';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Egress } from '../../compose/egress.ts';
+import { Egress } from '../../project/egress.ts';
 import { AddressOwners } from './address-owners.ts';
 
 function pod(namespace, ip, { spec = {}, phase = 'Running', app = 'db' } = {}) {

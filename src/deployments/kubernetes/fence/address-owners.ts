@@ -4,8 +4,8 @@
  */
 import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { Destination } from '../../compose/egress.ts';
 import type { Contact } from '../../linux/network/protocol.ts';
+import type { Destination } from '../../project/egress.ts';
 import { hasStatus, STATUS } from '../api.ts';
 import { SHARED_NAMESPACE } from '../manifests/findings.ts';
 import type { RunNamespace } from '../namespace.ts';

@@ -3,9 +3,9 @@
  * clusters accept a NetworkPolicy without enforcing it, and none reports what a policy has blocked.
  */
 import { BadInputError, messageOf } from '../../../core/errors.ts';
-import { Egress } from '../../compose/egress.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import type { EgressRules } from '../../linux/network/protocol.ts';
+import { Egress } from '../../project/egress.ts';
 import { manifestsTarget } from '../manifests/application.ts';
 import type { RunNamespace } from '../namespace.ts';
 import type { KubeObject, Pod } from '../objects.ts';

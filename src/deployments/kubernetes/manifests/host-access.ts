@@ -1,5 +1,5 @@
 /** The fields of pods, claims and Services that reach the cluster's machines, its storage or its network. */
-import { HOST_CAPABILITIES } from '../../compose/isolation/host-access.ts';
+import { HOST_CAPABILITIES } from '../../project/host-capabilities.ts';
 import type { Findings } from './findings.ts';
 import {
   claimsOf,

@@ -6,18 +6,21 @@ import type { NodeId } from '../../../core/node.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import type { EgressEvidence } from '../../../core/verdict/egress.ts';
 import type { ServerNode } from '../../../target/server-target.ts';
-import { QuietPeriods } from '../../compose/faults/quiet-periods.ts';
-import { PublishedPorts } from '../../compose/published-ports.ts';
+import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
+import { PublishedPorts } from '../../project/published-ports.ts';
+import { QuietPeriods } from '../../project/quiet-periods.ts';
 import {
   projectStartTimeoutS,
   SETUP_COMPLETE,
   serviceWording,
+  untilPortsOpen,
+} from '../../project/startup.ts';
+import {
+  type CommandClients,
+  commandClients,
   sparedOf,
-} from '../../compose/service-roles.ts';
-import { untilPortsOpen } from '../../compose/startup.ts';
-import { type CommandClients, commandClients } from '../../compose/test-commands/command-clients.ts';
-import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
-import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
+} from '../../project/test-commands/command-clients.ts';
+import { ServiceProber } from '../../project/test-commands/service-prober.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import { KubeApi } from '../api.ts';
 import { Fence } from '../fence/fence.ts';

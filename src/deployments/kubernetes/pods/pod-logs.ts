@@ -1,5 +1,5 @@
 /** Collects the logs of the user's containers, by node or Job, across restarts and replacements. */
-import { LastLines } from '../../compose/last-lines.ts';
+import { LastLines } from '../../project/last-lines.ts';
 import type { RunNamespace } from '../namespace.ts';
 import type { Pod } from '../objects.ts';
 import { PodContainerLog } from './container-log.ts';

@@ -4,10 +4,10 @@
  */
 import { BadInputError } from '../../../core/errors.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
-import { MAIN_OUTPUT } from '../../compose/assertion-output.ts';
-import { STOP_FAULTS } from '../../compose/faults/quiet-periods.ts';
 import { assertionEnvironment } from '../../linux/assertion-files.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
+import { STOP_FAULTS } from '../../project/quiet-periods.ts';
+import { MAIN_OUTPUT } from '../../project/sidecar/assertion-output.ts';
 import type { Container, PodSpec, PodTemplate } from '../objects.ts';
 import { AGENT_CONTAINER, idleContainer } from '../own-pods.ts';
 import { OUTPUT_DIRECTORY, READY_FILE, SHARED_DIRECTORY, STOP_SIGNAL } from './protocol.ts';

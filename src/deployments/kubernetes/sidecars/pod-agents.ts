@@ -1,9 +1,9 @@
 /** What the agents in the sidecars of a user's pods do for a run. */
 import type { Faults } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { PortQuery, PortState } from '../../compose/sidecar-protocol.ts';
-import type { CommandContainers } from '../../compose/test-commands/command-runner.ts';
-import type { FoundCommand } from '../../compose/test-commands/find-commands.ts';
+import type { PortQuery, PortState } from '../../project/sidecar/protocol.ts';
+import type { CommandContainers } from '../../project/test-commands/command-runner.ts';
+import type { FoundCommand } from '../../project/test-commands/find-commands.ts';
 
 /**
  * Each new pod gets an agent and the network faults that are active, before its own containers start. A pod

@@ -2,15 +2,15 @@
 import { randomUUID } from 'node:crypto';
 import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { CommandContainers } from '../../compose/test-commands/command-runner.ts';
+import { assertionEnvironment } from '../../linux/assertion-files.ts';
+import { MARKER_VARIABLE } from '../../linux/cleanup/resources.ts';
+import type { CommandContainers } from '../../project/test-commands/command-runner.ts';
 import {
   commandsAmong,
   type FoundCommand,
   pathOf,
   TEST_DIRECTORY,
-} from '../../compose/test-commands/find-commands.ts';
-import { assertionEnvironment } from '../../linux/assertion-files.ts';
-import { MARKER_VARIABLE } from '../../linux/cleanup/resources.ts';
+} from '../../project/test-commands/find-commands.ts';
 import type { ProcessEnd } from '../api.ts';
 import { shellArguments, untilEnd } from './command-process.ts';
 import type { PodAccess, PodLink } from './pod-link.ts';

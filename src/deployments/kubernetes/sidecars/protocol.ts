@@ -1,8 +1,8 @@
 /** The calls of the agent in a pod, and its files. Transport and lease are those of `linux/protocol.ts`. */
 import type { DnsFailure } from '../../../core/cluster.ts';
 import type { ShapeCounts } from '../../../core/faults/shape-counts.ts';
-import type { SidecarCalls } from '../../compose/sidecar-protocol.ts';
 import type { Flow, Peers, ShapeRequest } from '../../linux/network/protocol.ts';
+import type { SidecarCalls } from '../../project/sidecar/protocol.ts';
 
 /** Where every container of the pod has the sidecar's volume. */
 export const SHARED_DIRECTORY = '/faultline';

@@ -1,10 +1,10 @@
 /** The agents in the sidecars of a user's pods. They start by themselves, as the pods appear. */
 import type { NodeId } from '../../../core/node.ts';
-import { QuietPeriods, quietRequestIn } from '../../compose/faults/quiet-periods.ts';
-import type { PortQuery, PortState } from '../../compose/sidecar-protocol.ts';
-import type { FoundCommand } from '../../compose/test-commands/find-commands.ts';
 import { AgentNetwork } from '../../linux/agent-net.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
+import { QuietPeriods, quietRequestIn } from '../../project/quiet-periods.ts';
+import type { PortQuery, PortState } from '../../project/sidecar/protocol.ts';
+import type { FoundCommand } from '../../project/test-commands/find-commands.ts';
 import type { Placement } from '../pods/placement.ts';
 import { findsCommands } from './injection.ts';
 import type { PodAgents } from './pod-agents.ts';

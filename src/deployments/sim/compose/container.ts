@@ -10,7 +10,7 @@ import {
   commandsAmong,
   type FoundCommand,
   TEST_DIRECTORY,
-} from '../../compose/test-commands/find-commands.ts';
+} from '../../project/test-commands/find-commands.ts';
 import type { ContainerPlan } from './project-plan.ts';
 import { REPORT_ENVIRONMENT, reportMounts } from './report-files.ts';
 import { type Account, accountOf } from './users.ts';

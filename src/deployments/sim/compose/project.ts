@@ -4,22 +4,23 @@ import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import type { ServerNode, ServerTarget } from '../../../target/server-target.ts';
-import { quietRequestIn } from '../../compose/faults/quiet-periods.ts';
 import {
   awaitedBy,
   inStartOrder,
   jobsOf,
   mayFinish,
   neededBy,
-  projectStartTimeoutS,
-  SETUP_COMPLETE,
-  serviceWording,
-  sparedOf,
   upgradedJobs,
 } from '../../compose/service-roles.ts';
-import { type CommandClients, commandClients } from '../../compose/test-commands/command-clients.ts';
-import { type FoundCommand, pathOf } from '../../compose/test-commands/find-commands.ts';
-import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
+import { quietRequestIn } from '../../project/quiet-periods.ts';
+import { projectStartTimeoutS, SETUP_COMPLETE, serviceWording } from '../../project/startup.ts';
+import {
+  type CommandClients,
+  commandClients,
+  sparedOf,
+} from '../../project/test-commands/command-clients.ts';
+import { type FoundCommand, pathOf } from '../../project/test-commands/find-commands.ts';
+import { ServiceProber } from '../../project/test-commands/service-prober.ts';
 import type { LifeCycle } from '../../server/definition.ts';
 import { ExistingTests } from '../../server/existing-tests.ts';
 import type { NodeDriver } from '../../server/supervised-node.ts';

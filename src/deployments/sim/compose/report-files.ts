@@ -7,8 +7,8 @@ import { StringDecoder } from 'node:string_decoder';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import type { Environment } from '../../../runtimes/program-runtime.ts';
 import type { ContainerMount } from '../../../sim/kernel/containers/spec.ts';
-import { STOP_FAULTS, STOP_FAULTS_PROGRAM } from '../../compose/faults/quiet-periods.ts';
 import { assertionEnvironment, assertionLineOf, SHARED_FILE } from '../../linux/assertion-files.ts';
+import { STOP_FAULTS, STOP_FAULTS_PROGRAM } from '../../project/quiet-periods.ts';
 
 const DIRECTORY = '/faultline';
 const SDK_FILE = 'main.jsonl';

@@ -5,7 +5,7 @@
 import { FaultlineError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { NodeProgram } from '../../../runtimes/node/program.ts';
-import { PORTS_MS_MAX } from '../../compose/published-ports.ts';
+import { PORTS_MS_MAX } from '../../project/published-ports.ts';
 import { Restarts } from '../../server/restarts.ts';
 import type { Supervisor } from '../../server/supervisor.ts';
 import { type ControlClock, sleep } from '../../server/timeout.ts';

@@ -4,10 +4,10 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Sidecar } from '../../../compose/sidecar-handlers.ts';
 import { serveAgent } from '../../../linux/agent/agent-process.ts';
 import { isEnding } from '../../../linux/proc.ts';
 import type { Handlers } from '../../../linux/protocol.ts';
+import { Sidecar } from '../../../project/sidecar/handlers.ts';
 import {
   type FaultCounts,
   NO_FAULTS,

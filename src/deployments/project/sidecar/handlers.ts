@@ -1,13 +1,13 @@
 /** The calls that the agent in a Compose sidecar and the one in a Kubernetes pod have in common. */
-import { assert } from '../../core/errors.ts';
-import { sendToControl } from '../linux/agent/agent-process.ts';
-import { EgressFilter } from '../linux/network/egress-filter.ts';
-import { NodeNetwork, networkHandlers } from '../linux/network/node-network.ts';
-import type { Handlers } from '../linux/protocol.ts';
-import { unreadRequests } from '../linux/unread-requests.ts';
+import { assert } from '../../../core/errors.ts';
+import { sendToControl } from '../../linux/agent/agent-process.ts';
+import { EgressFilter } from '../../linux/network/egress-filter.ts';
+import { NodeNetwork, networkHandlers } from '../../linux/network/node-network.ts';
+import type { Handlers } from '../../linux/protocol.ts';
+import { unreadRequests } from '../../linux/unread-requests.ts';
 import { AssertionOutput } from './assertion-output.ts';
 import { portStates } from './port-state.ts';
-import type { SidecarCalls, SidecarSetup } from './sidecar-protocol.ts';
+import type { SidecarCalls, SidecarSetup } from './protocol.ts';
 
 export class Sidecar {
   #output: AssertionOutput | undefined;

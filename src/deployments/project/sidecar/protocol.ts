@@ -1,5 +1,5 @@
 /** The calls of the agent in a sidecar. Transport and lease are those of `linux/protocol.ts`. */
-import type { Contact, EgressRules, NetworkCalls, NetworkSetup } from '../linux/network/protocol.ts';
+import type { Contact, EgressRules, NetworkCalls, NetworkSetup } from '../../linux/network/protocol.ts';
 
 export interface SidecarSetup {
   readonly outputDirectory: string;

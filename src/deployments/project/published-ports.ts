@@ -2,8 +2,7 @@
  * Probes the published TCP ports of a service. A port must do only what it has done earlier, because
  * Compose files often publish ports that are unused, such as that of a debugger.
  */
-import type { ComposePort } from './model.ts';
-import type { PortQuery, PortState } from './sidecar-protocol.ts';
+import type { PortQuery, PortState } from './sidecar/protocol.ts';
 
 /** How long a start waits for the ports of a service without a health check. */
 export const PORTS_MS_MAX = 10_000;
@@ -14,6 +13,13 @@ const REQUESTS_MAX = 3;
 const SERVER_ERROR = 500;
 
 type Observe = (queries: readonly PortQuery[]) => Promise<readonly PortState[]>;
+
+/** The fields are named as in a Compose file. */
+interface DeclaredPort {
+  readonly target: number;
+  readonly protocol?: string;
+  readonly app_protocol?: string;
+}
 
 interface WatchedPort {
   readonly port: number;
@@ -29,7 +35,7 @@ export class PublishedPorts {
   readonly #observe: Observe;
 
   /** Without `maySendRequests`, a port only has to listen: a request could change what a workload counts. */
-  constructor(published: readonly ComposePort[], observe: Observe, maySendRequests = true) {
+  constructor(published: readonly DeclaredPort[], observe: Observe, maySendRequests = true) {
     this.#observe = observe;
     this.#ports = published
       .filter(({ protocol = 'tcp' }) => protocol === 'tcp')

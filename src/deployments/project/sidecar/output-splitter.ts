@@ -10,7 +10,7 @@
  * and the newline that it starts with shows whether all of them appended.
  */
 import { spawn } from 'node:child_process';
-import { LineSplitter } from '../../env/real/host-protocol.ts';
+import { LineSplitter } from '../../../env/real/host-protocol.ts';
 
 /** The system calls inotify_init1 and inotify_add_watch, which Perl has no names for. */
 const INOTIFY_CALLS: Readonly<Record<string, readonly string[]>> = {

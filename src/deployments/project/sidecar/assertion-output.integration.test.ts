@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import { scratchDirectory } from '../../../test/setup/scratch.ts';
+import { scratchDirectory } from '../../../../test/setup/scratch.ts';
 import { AssertionOutput } from './assertion-output.ts';
 
 async function linesOf(script: string): Promise<string[]> {

@@ -1,9 +1,9 @@
 /** The assertion files of one container, as its sidecar follows them. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { unreadableAssertionLine } from '../../core/assertion.ts';
-import { AssertionFiles, OVERWRITTEN, SHARED_FILE } from '../linux/assertion-files.ts';
-import { STOP_FAULTS, STOP_FAULTS_PROGRAM } from './faults/quiet-periods.ts';
+import { unreadableAssertionLine } from '../../../core/assertion.ts';
+import { AssertionFiles, OVERWRITTEN, SHARED_FILE } from '../../linux/assertion-files.ts';
+import { STOP_FAULTS, STOP_FAULTS_PROGRAM } from '../quiet-periods.ts';
 import { OutputSplitter } from './output-splitter.ts';
 
 /** The assertion file of a container's own processes. Each test command has another. */

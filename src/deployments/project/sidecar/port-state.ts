@@ -1,8 +1,8 @@
 /** Observes TCP ports from inside the network namespace of their service. Runs in the sidecar. */
 import { get } from 'node:http';
-import { readSockets } from '../linux/network/sockets.ts';
-import { type ControlClock, REAL_CLOCK } from '../server/timeout.ts';
-import type { PortQuery, PortState } from './sidecar-protocol.ts';
+import { readSockets } from '../../linux/network/sockets.ts';
+import { type ControlClock, REAL_CLOCK } from '../../server/timeout.ts';
+import type { PortQuery, PortState } from './protocol.ts';
 
 const RESPONSE_MS_MAX = 5000;
 
