@@ -57,6 +57,14 @@ export interface Leads {
   readonly outage?: { readonly fromNs: number; readonly untilNs: number; readonly probes: readonly number[] };
 }
 
+/** The operations and faults that took part in a failure, according to the calls of its programs. */
+export interface Participants {
+  /** The history indices of the invocations. */
+  readonly operations: readonly number[];
+  /** The positions among the run's faults. */
+  readonly faults: readonly number[];
+}
+
 /** The result of running a reproduction. */
 export interface Trial {
   /** It failed in the expected way. */

@@ -3,7 +3,6 @@
  * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
-import type { Reproduction } from '../core/reproduction.ts';
 import {
   type Explanation,
   explain as explanationOf,
@@ -23,10 +22,11 @@ import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
 import { isOnKernel, type ObservedReplay, observe, withMask } from './explain/observed-replay.ts';
+import { recordedCause } from './explain/original-cause.ts';
 import { explainUnshrunk } from './explain/original-run.ts';
-import { type ReplayRecord, recordReplay } from './explain/record-replay.ts';
 import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
+import { type RecordedOriginal, recordWithActions } from './shrink/recorded-original.ts';
 import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
 import { nullIfOutOfTime, type ShrinkRequest, withShrunk } from './shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from './time-budget.ts';
@@ -51,6 +51,8 @@ interface ExplainedShrunk extends Explained {
 }
 
 export interface ExplainRequest extends ShrinkRequest {
+  /** Receives the conclusion about the run before shrinking, if its recorded calls show the cause. */
+  onOriginalConclusion?(conclusion: readonly string[]): void;
   /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
   onEarlyConclusion?(explained: ExplainedShrunk): void;
   /** Receives the conclusion that follows shrinking, which is already stored. */
@@ -60,7 +62,11 @@ export interface ExplainRequest extends ShrinkRequest {
 }
 
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
-  let original: ReplayRecord | undefined;
+  let unshrunk: Explained['cause'] | undefined;
+  const onOriginal = async (original: RecordedOriginal): Promise<void> => {
+    unshrunk = await recordedCause(request.stored, original, context.catalog);
+    if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk.conclusion);
+  };
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     const isExplained = request.stored.cause !== undefined && request.anomaly === undefined;
     if (isExplained && shrinking.cutoff === 'budget' && session.budget.leftMs < RECORDING_MS_MIN) return null;
@@ -69,55 +75,32 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     const signal = session.budget.part(SHARES.recording).signalWithGrace();
     if (signal.aborted) return null;
     const leftMs = session.budget.leftMs;
-    const record = await recordWithActions(shrinking.smallest, session, signal, context);
+    const record = await recordWithActions(shrinking.smallest, session.pool, signal, context.catalog);
     if (record === null) return null;
     const tookMs = leftMs - session.budget.leftMs;
     const replay = await withMask(record, shrinking.smallest, context.catalog);
-    original ??= await recordOriginal(session, signal, context);
+    const original = session.original?.record;
     return new Investigation(request, session, { ...replay, tookMs, original }, context);
   };
   let early: ExplainedShrunk | undefined;
   const onInterim = async (shrinking: Shrinking, session: ShrinkSession): Promise<void> => {
+    // The user has already read the cause, and another recording would only delay the minimal run.
+    if (unshrunk !== undefined) return;
     early = await (await investigate(shrinking, session))?.conclude(shrinking, NOT_MEASURED);
     if (early !== undefined) request.onEarlyConclusion?.(early);
   };
   const explained = await withShrunk(
-    { ...request, share: SHARES.shrinking, onInterim },
+    { ...request, share: SHARES.shrinking, onOriginal, onInterim },
     context,
     async (shrinking, session) => (await investigate(shrinking, session))?.run(shrinking) ?? null,
   ).catch(nullIfOutOfTime);
   if (explained !== null) return explained;
-  const known = { ...(early ?? (await explainUnshrunk(request, context))), cutoff: cutoffOf(context) };
+  const known = {
+    ...(early ?? (await explainUnshrunk(request, context, unshrunk))),
+    cutoff: cutoffOf(context),
+  };
   request.onConclusion?.(known, false);
   return known;
-}
-
-/** This process makes a record only if a worker cannot send it. Null if the signal comes first. */
-async function recordWithActions(
-  run: Reproduction,
-  { pool }: ShrinkSession,
-  signal: AbortSignal,
-  { catalog }: Context,
-): Promise<ReplayRecord | null> {
-  const sent = await pool.record(run, signal);
-  if (sent !== null || signal.aborted) return sent;
-  const record = await recordReplay(run, catalog, { hasActions: true, signal });
-  return signal.aborted ? null : record;
-}
-
-/** Records the original run, as far as its anomaly needs. Undefined if the signal comes first. */
-async function recordOriginal(
-  session: ShrinkSession,
-  signal: AbortSignal,
-  context: Context,
-): Promise<ReplayRecord | undefined> {
-  if (!session.isOfServer) return undefined;
-  session.tracker.phase('recording the original run');
-  for (const prefix of session.prefixes) {
-    const record = await recordWithActions(prefix, session, signal, context);
-    if (record?.anomaly !== undefined) return record;
-  }
-  return undefined;
 }
 
 /** The steps that follow shrinking. */

@@ -11,7 +11,7 @@ import { DISK_MODEL, type Failure, type Reproduction, type Trial } from '../core
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
-import { firstCandidates } from '../rca/first-candidates.ts';
+import { distinct, firstCandidates } from '../rca/first-candidates.ts';
 import { outlastedNs } from '../rca/recovery-period.ts';
 import { deriveShortWaits, hasShortWaits, longestRecoveryNs } from '../rca/short-waits.ts';
 import { shrink } from '../rca/shrink.ts';
@@ -37,6 +37,12 @@ import { nemesesOf } from './recheck.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 import { versionChanges } from './replay-comparison.ts';
 import { InterimResults, type SearchState } from './shrink/interim-results.ts';
+import {
+  type RecordedOriginal,
+  recordedCandidates,
+  recordOriginal,
+  recordWithActions,
+} from './shrink/recorded-original.ts';
 import { type ShrinkSession, withStrictDisk } from './shrink/session.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
@@ -49,6 +55,11 @@ import { cutoffOf, TimeBudget } from './time-budget.ts';
 const RECORDING_RESERVE = { factor: 2.5, shareMax: 0.7 };
 /** Trials with short waits get this share of the search, so that their result can still be confirmed. */
 const SHORT_WAITS_SHARE = 0.8;
+/**
+ * Recording a run with more operations could take the whole budget. A time limit would make the search depend
+ * on the machine's speed, and a repeated command could then not continue it.
+ */
+const RECORDED_OPS_MAX = 5000;
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
@@ -60,6 +71,8 @@ export interface ShrinkRequest {
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
+  /** With this function, a server's run is recorded before the search, which then starts from its calls. */
+  onOriginal?(original: RecordedOriginal): Promise<void>;
   /** A slow search passes its smallest run so far to this function, and waits for it. */
   onInterim?(shrinking: Shrinking, session: ShrinkSession): Promise<void>;
 }
@@ -87,7 +100,7 @@ export function nullIfOutOfTime(thrown: unknown): null {
 
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, anomaly, budgetMs, spentMs = 0, jobs, share = 1, onInterim }: ShrinkRequest,
+  { stored, anomaly, budgetMs, spentMs = 0, jobs, share = 1, onOriginal, onInterim }: ShrinkRequest,
   context: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
@@ -112,13 +125,23 @@ export async function withShrunk<T>(
     const observedNs = longestRecoveryNs(stored.history, faults);
     const waits = await deriveShortWaits(original, proof, observedNs, (run) => pool.replay(run, signal));
     const { slices, prefixes } = firstCandidates(original, proof, pairs, waits);
-    const session = { pool, budget, tracker, isOfServer, nemeses, prefixes };
+    let recorded: RecordedOriginal | undefined;
+    if (isOfServer && onOriginal !== undefined) {
+      tracker.phase('recording the original run');
+      const affordable = prefixes.filter(({ plan }) => plan.ops.length <= RECORDED_OPS_MAX);
+      recorded = await recordOriginal(stored, affordable, (run) =>
+        recordWithActions(run, pool, signal, catalog),
+      );
+      if (recorded !== undefined) await onOriginal(recorded);
+      tracker.smaller(sizeText(sizeOf(original, pairs)));
+    }
+    const session = { pool, budget, tracker, isOfServer, nemeses, original: recorded };
     const first = await pool.begin(
-      [...slices, ...prefixes],
+      distinct([...(recorded ? recordedCandidates(recorded, pairs) : []), ...slices, ...prefixes]),
       ({ fails, exit }) => fails && isSameExit(exit, proof.exit, plugins.hasFixedNodes),
     );
     const { factor, shareMax } = RECORDING_RESERVE;
-    const trialMs = (leftMs - budget.leftMs) / Math.max(1, pool.runs);
+    const trialMs = (leftMs - budget.leftMs) / Math.max(1, pool.runs + Number(recorded !== undefined));
     const reserveMs = share < 1 ? Math.min(factor * trialMs, shareMax * budget.leftMs) : 0;
     const search = budget.less(Math.max(reserveMs, (1 - share) * leftMs));
     const isHurried = first !== null && hasShortWaits(first.reproduction, original);

@@ -69,3 +69,14 @@ it('shortens the bound of an outage, and restores it with requests at both of it
   const [full] = withFullWaits(withShortWaits({ ...ORIGINAL, plan }, waits), proof, ORIGINAL);
   expect(full).toEqual({ ...ORIGINAL, plan: { ops: [1, 129].map((s) => op(0, 'submit', s)), endNs: 130e9 } });
 });
+
+it("falls back to the original's requests for the full bound of an outage", () => {
+  const ops = [op(-1, 'start', 50), op(0, 'submit', 51), op(0, 'submit', 179)];
+  const short = withShortWaits(
+    { ...ORIGINAL, plan: { ops: [op(-1, 'start', 2), op(0, 'submit', 3)] } },
+    { recoveryS: 10 },
+  );
+  const proof = { leads: { outage: { fromNs: 2e9, untilNs: 12e9, probes: [1] } } };
+  const { plan } = withFullWaits(short, proof, { ...ORIGINAL, plan: { ops, endNs: 180e9 } }).at(-1);
+  expect(plan).toEqual({ ops: [op(-1, 'start', 2), op(0, 'submit', 3), op(0, 'submit', 131)], endNs: 132e9 });
+});

@@ -16,7 +16,7 @@ const SHARE_MAX = 0.5;
 /** Requests at the lowest rate are up to this far apart, and one must follow the bound to prove a stall. */
 const PROBE_GAP_NS = 2e9;
 
-export type Proof = Pick<Trial, 'witness' | 'provenNs' | 'leads'>;
+export type Proof = Pick<Trial, 'witness' | 'provenNs' | 'leads' | 'exit'>;
 /** The fields in which the scenario of a trial differs from the original. */
 export type ShortWaits = Partial<Pick<Scenario, 'recoveryS' | 'effectsWaitS'>>;
 
@@ -91,8 +91,22 @@ export function withFullWaits(run: Reproduction, { leads }: Proof, original: Rep
   // An outage needs requests both early and late within its bound, so the time is added in the middle.
   const middleNs = leads.outage.fromNs + (run.scenario.recoveryS * 1e9) / 2;
   const addedNs = (recoveryS - run.scenario.recoveryS) * 1e9;
-  return [withFewProbes(run, leads.outage), run].map(({ plan }) => {
+  const stretched = [withFewProbes(run, leads.outage), run].map(({ plan }) => {
     const ops = plan.ops.map((op) => (op.timeNs > middleNs ? { ...op, timeNs: op.timeNs + addedNs } : op));
     return { ...run, scenario, plan: { ...plan, ops, endNs: (plan.endNs ?? 0) + addedNs } };
   });
+  return [...stretched, ...withOriginalProbes({ ...run, scenario }, leads.outage.fromNs, original)];
+}
+
+/**
+ * A short bound may be proven by requests that hang throughout it, which leaves none for the end of the full
+ * bound. This candidate therefore has the requests that followed the last heal of the original run.
+ */
+function withOriginalProbes(run: Reproduction, fromNs: number, { plan }: Reproduction): Reproduction[] {
+  const heal = plan.ops.findLastIndex(({ thread }) => thread < 0);
+  if (heal < 0) return [];
+  const shiftNs = fromNs - plan.ops[heal]!.timeNs;
+  const before = run.plan.ops.filter(({ timeNs }) => timeNs <= fromNs);
+  const probes = plan.ops.slice(heal + 1).map((op) => ({ ...op, timeNs: op.timeNs + shiftNs }));
+  return [{ ...run, plan: { ...run.plan, ops: [...before, ...probes], endNs: (plan.endNs ?? 0) + shiftNs } }];
 }

@@ -65,6 +65,8 @@ const OPS_READ_MAX = 30;
 const RERUNS = 5;
 const ROUNDS_MAX = 6;
 const SMALL_WITNESS_OPS = 3;
+/** Among so few operations, removing several at once seldom saves a replay. */
+const SINGLY_OPS_MAX = 4;
 /** Operations that start further apart are not taken for a race. */
 const RACE_NS_MAX = 100e6;
 /** Two faults are simple enough; with more faults than this there are too many pairs to try. */
@@ -124,6 +126,8 @@ export class Shrinker {
     await this.#truncate();
     const isOutage = this.trial.leads?.outage !== undefined;
     if (isOutage || this.#input.areReplaysSlow === true) {
+      // The fine pass ends by removing each fault, so the replays without them would be made twice.
+      if (this.#isSmall() && this.#faults().length <= FEW) return;
       await this.#minimizeFaults();
       // With few faults, the leads are far more precise than those of the original run.
       await this.#followLeads();
@@ -189,7 +193,7 @@ export class Shrinker {
     // Any later change would repeat the replays that prove the run minimal.
     const wasSmall = this.#isSmall();
     if (wasSmall) await this.#adopt(simplifiedAtOnce(this.best, simplifiers));
-    await this.#minimizeOps();
+    if (this.#clientOps().length > SINGLY_OPS_MAX) await this.#minimizeOps();
     if (!this.#isSmall() && !trials.isOver) await this.#input.onReduced?.(this.best);
     await this.#adoptAll(() => this.#fewerNodes());
     await this.#adoptAll(() => simplerFaults(this.best, pairs));
@@ -258,7 +262,8 @@ export class Shrinker {
    * dense: with other randomness, another operation takes the place of the witness.
    */
   async #shortenLongRun(): Promise<void> {
-    if (this.#isMostlyWaiting()) return;
+    // These cuts take dozens of replays at full load, while delta debugging makes its replays ever cheaper.
+    if (this.#input.areReplaysSlow === true) return;
     for (let before = Infinity; this.#lengthNs() > LONG_NS && this.#lengthNs() < PROGRESS * before; ) {
       before = this.#lengthNs();
       for (const parts of PERIODS) {

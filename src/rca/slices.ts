@@ -1,13 +1,16 @@
 /** Candidates that have only the operations and faults that touched the anomaly; see `Leads`. */
 import type { FaultPair } from '../core/faults/nemesis.ts';
+import type { StepFault } from '../core/faults/protocol-step.ts';
+import type { PlanOp } from '../core/plan.ts';
 import type { Leads, Reproduction } from '../core/reproduction.ts';
-import { isFault, missingEnds, unpairedHeals } from './planned-faults.ts';
+import { isFault, missingEnds, plannedTraits, unpairedHeals, withoutFaults } from './planned-faults.ts';
 import { withoutPeriod } from './shorten-pauses.ts';
 
 /** An idle period keeps this length, so that nodes can restart and reconnect. */
 const IDLE_NS = 2e9;
 /** A slice is worth a replay if it has at most this share of the operations or of the faults. */
 const REMAINING_MAX = 0.75;
+const AIMED_MAX = 3;
 
 /** The narrowest slice comes first. Times stay as they are. */
 export function slicedRuns(
@@ -28,6 +31,28 @@ export function slicedRuns(
       return { ...run, plan: { ...run.plan, ops: kept.filter((op) => !idleHeals.has(op)) } };
     })
     .filter((slice) => counts(slice).some((count, i) => count < REMAINING_MAX * before[i]!));
+}
+
+/**
+ * Under load, a job may wait in a queue for a long time before a step fault hits its worker. Without the
+ * other jobs, it is done before that fault is armed. So each candidate has one of the step faults, and
+ * starts its operations when that fault is armed. The longest fault is the likeliest to be enough alone.
+ */
+export function withoutBacklog(run: Reproduction, pairs: readonly FaultPair[]): Reproduction[] {
+  const faults = run.plan.ops.filter((op) => isFault(op, pairs));
+  if (faults.length === 0 || faults[0]!.timeNs - run.plan.ops[0]!.timeNs <= IDLE_NS) return [];
+  const durationMs = ({ value }: PlanOp): number => (value as Partial<StepFault>).durationMs ?? 0;
+  const aimed = faults
+    .filter((fault) => plannedTraits(fault, pairs).kind === 'step')
+    .sort((a, b) => durationMs(b) - durationMs(a));
+  return aimed.slice(0, AIMED_MAX).flatMap((fault) => {
+    const ops = withoutFaults(run.plan.ops, new Set(faults.filter((each) => each !== fault)), pairs);
+    const index = ops.indexOf(fault);
+    const delayNs = fault.timeNs - ops[0]!.timeNs;
+    const moved = ops.slice(0, index).map((op) => ({ ...op, timeNs: op.timeNs + delayNs }));
+    const sorted = [...ops.slice(index), ...moved].sort((a, b) => a.timeNs - b.timeNs);
+    return sorted.at(-1) === ops.at(-1) ? { ...run, plan: { ...run.plan, ops: sorted } } : [];
+  });
 }
 
 /**

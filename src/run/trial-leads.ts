@@ -9,7 +9,7 @@ import { operationAccess } from '../core/history/access.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Key } from '../core/history/op.ts';
 import { REQUESTS_MIN } from '../core/liveness/excuses.ts';
-import type { Leads, Reproduction } from '../core/reproduction.ts';
+import type { Leads, Participants, Reproduction } from '../core/reproduction.ts';
 import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
 import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly, TimeSpan } from '../core/verdict/verdict.ts';
@@ -34,6 +34,7 @@ interface Operation extends TimeSpan {
 }
 
 interface Fault {
+  readonly record: FaultRecord;
   readonly planIndex: number;
   /** Each hit of a step fault, or the whole duration of another fault. */
   readonly effects: readonly TimeSpan[];
@@ -84,6 +85,29 @@ export function findLeads(run: FailingRun, anomaly: Anomaly): Leads {
     slices: slicesAround({ spans: [onset], kept, witness: kept, sharing: before }, before, faults),
     outage: { ...span, probes: planIndices(few.filter((op) => op !== undefined)) },
   };
+}
+
+/** Leads with one slice for each selection. That of an outage also has the requests that prove it. */
+export function selectedSlices(
+  run: FailingRun,
+  anomaly: Anomaly,
+  selections: readonly Participants[],
+): Leads {
+  const leads = findLeads(run, anomaly);
+  const ops = plannedOperations(run);
+  const effective = effectiveFaults(run, ops);
+  const probes = ops.filter(
+    ({ historyIndex, fromNs }) =>
+      run.history.isClient(historyIndex) && fromNs >= (leads.outage?.fromNs ?? Infinity),
+  );
+  const slices = selections.map(({ operations, faults }) =>
+    planIndices([
+      ...ops.filter(({ historyIndex }) => operations.includes(historyIndex)),
+      ...effective.filter(({ record }) => faults.includes(run.faults.indexOf(record))),
+      ...probes,
+    ]),
+  );
+  return { ...leads, slices };
 }
 
 function dataOrigin(anomaly: Anomaly, witness: Operation[], ops: Operation[]): Origin {
@@ -178,12 +202,12 @@ function effectiveFaults({ history, faults }: FailingRun, ops: readonly Operatio
     const healedNs = 1e6 * (record.untilMs ?? Infinity);
     // Only its heal records the hits of a step fault.
     if (!isStepFault(record) || record.untilMs === null)
-      return { planIndex, effects: [{ fromNs: 1e6 * record.atMs, untilNs: healedNs }] };
+      return { record, planIndex, effects: [{ fromNs: 1e6 * record.atMs, untilNs: healedNs }] };
     const { durationMs = 0 } = history.valueAt(historyIndex) as Partial<StepFault>;
     const effects = hitsOf(record).map(({ atMs }) => ({
       fromNs: 1e6 * atMs,
       untilNs: Math.min(1e6 * (atMs + durationMs), healedNs),
     }));
-    return effects.length === 0 ? [] : { planIndex, effects };
+    return effects.length === 0 ? [] : { record, planIndex, effects };
   });
 }

@@ -50,6 +50,10 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
   const { terminal } = session;
   let printed: readonly string[] = [];
   const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
+    onOriginalConclusion(conclusion) {
+      const status = 'That describes the original run, which is not shrunk yet. Ctrl-C stops shrinking.';
+      terminal.print([...paragraph(conclusion), ...paragraph([status])]);
+    },
     onEarlyConclusion({ cause, report, shrinking: { smallest, pairs } }) {
       const size = sizeText(sizeOf(smallest, pairs));
       const status = `That describes the smallest run so far (${size}). Shrinking continues; Ctrl-C stops it.`;

@@ -4,10 +4,12 @@ import type { Failure } from '../../core/reproduction.ts';
 import { isSimulated } from '../../core/scenario.ts';
 import { EXIT, exitCodeOf } from '../../core/verdict/verdict.ts';
 import { completeRun } from '../../engine/complete-run.ts';
+import { lostCause, recordedCause } from '../../engine/explain/original-cause.ts';
 import { causeOfStored, explainUnshrunk } from '../../engine/explain/original-run.ts';
 import type { Recording } from '../../engine/recorded-run.ts';
 import { writeReport } from '../../engine/report.ts';
 import { shrinkRealRun } from '../../engine/shrink/real-run.ts';
+import type { RecordedOriginal } from '../../engine/shrink/recorded-original.ts';
 import { storeBaseline, withStrictDisk } from '../../engine/shrink/session.ts';
 import {
   failureOf,
@@ -20,13 +22,20 @@ import {
 import { cutoffOf } from '../../engine/time-budget.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
-import { commandLine, cutoffLines, locationLine, paragraph } from '../../text/explain/console.ts';
+import {
+  commandLine,
+  cutoffLines,
+  locationLine,
+  otherCauseLines,
+  paragraph,
+} from '../../text/explain/console.ts';
 import { labelled } from '../../text/format.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
 import { findingLines, headline, pipeLines } from '../../text/run.ts';
 import { runJson } from '../../text/run-json.ts';
 import { sizeJson, strictDiskLines, summaryLine } from '../../text/shrink.ts';
 import { scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
+import type { Explained } from '../../views/explained.ts';
 import type { Cutoff, Shrinking } from '../../views/shrinking.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
@@ -60,22 +69,35 @@ export function withStartupSpent(request: ShrinkRequest, session: Session): Shri
   return { ...request, spentMs: contextOf(session).clock.nowMs() };
 }
 
-function shrinkSimulated(
+async function shrinkSimulated(
   request: ShrinkRequest,
   recording: Recording,
   session: Session,
 ): Promise<CommandOutcome> {
   const { terminal } = session;
   const context = contextOf(session);
-  return withShrunk({ ...request, share: SEARCH_SHARE }, context, async (shrunk, steps) => {
+  let cause: Explained['cause'] | undefined;
+  const onOriginal = async (original: RecordedOriginal): Promise<void> => {
+    cause = await recordedCause(request.stored, original, context.catalog);
+  };
+  const search = { ...request, share: SEARCH_SHARE, onOriginal };
+  const outcome = await withShrunk(search, context, async (shrunk, steps) => {
     const { budget, tracker } = steps;
     tracker.phase('recording the shrunk run');
     const run = await completeRun({ ...replayOf(shrunk), ...recording }, budget.signalWithGrace(), context);
-    if (run === null) return describeOriginal(request, recording, session, shrunk);
+    if (run === null) return describeOriginal(request, recording, session, cause, shrunk);
     const stored = { ...readRun(run.dir), result: run.result };
     const conclusion = printConclusion(stored, shrunk.smallest.failure, session);
     const history = shrunkRunLines(stored.history, run.result).map((line) => `  ${line}`);
     terminal.print(paragraph([summaryLine(shrunk), ...history]));
+    const originalConclusion = await lostCause(shrunk.smallest, steps, context.catalog);
+    terminal.print(
+      originalConclusion === null
+        ? paragraph([
+            'There was no time to check that the shrunk run has the same cause as the original run.',
+          ])
+        : otherCauseLines(originalConclusion),
+    );
 
     const shrinking = await withStrictDisk(shrunk, steps);
     await storeBaseline(shrunk, steps);
@@ -86,9 +108,16 @@ function shrinkSimulated(
       shrunk.isMinimal ? commandLine('keep', shrunk.file) : resumeLine('shrink', request, cutoff),
       locationLine(run),
     ]);
-    const json = { ...runJson(run), conclusion, ...sizeJson(shrinking), cutoff };
+    const json = {
+      ...runJson(run),
+      conclusion,
+      ...(originalConclusion && { originalConclusion }),
+      ...sizeJson(shrinking),
+      cutoff,
+    };
     return { exitCode: exitCodeOf(run.result.valid), json };
-  });
+  }).catch(nullIfOutOfTime);
+  return outcome ?? describeOriginal(request, recording, session, cause);
 }
 
 /** The exit code is that of the reruns: unknown if none of them failed. */
@@ -127,14 +156,15 @@ async function describeOriginal(
   request: ShrinkRequest,
   recording: Recording,
   session: Session,
+  recorded?: Explained['cause'],
   shrunk?: Shrinking,
 ): Promise<CommandOutcome> {
   const context = contextOf(session);
   const { stored, anomaly } = request;
   const failure = failureOf(stored, anomaly);
   const cutoff = cutoffOf(context);
-  const report = recording.report ? (await explainUnshrunk(request, context)).report : null;
-  const conclusion = printConclusion(stored, failure, session);
+  const report = recording.report ? (await explainUnshrunk(request, context, recorded)).report : null;
+  const conclusion = printConclusion(stored, failure, session, recorded);
   session.terminal.print([
     ...paragraph(['The text above describes the original run.', ...(shrunk ? [summaryLine(shrunk)] : [])]),
     ...cutoffLines(cutoff),
@@ -148,14 +178,19 @@ async function describeOriginal(
 }
 
 /** Prints the run's verdict, conclusion and anomaly, and returns the conclusion. */
-function printConclusion(run: StoredRun, failure: Failure, { terminal }: Session): readonly string[] {
+function printConclusion(
+  run: StoredRun,
+  failure: Failure,
+  { terminal }: Session,
+  recorded?: Explained['cause'],
+): readonly string[] {
   const result = run.result!;
   // A program that is not deterministic may pass when its shrunk run is recorded.
   if (anomaliesLike(failure, result.results).length === 0) {
     terminal.print([...findingLines(result, terminal.paint), '']);
     return [];
   }
-  const { conclusion, anomaly, advice = [] } = causeOfStored(run, failure);
+  const { conclusion, anomaly, advice = [] } = recorded ?? causeOfStored(run, failure);
   terminal.print([
     headline(result, terminal.paint),
     ...paragraph(conclusion),

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
+import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { isProcessLane } from '../../rca/lamport-diagram.ts';
@@ -25,13 +26,21 @@ import { storeCause } from './stored-cause.ts';
  * run's faults on which those reruns show the failure to depend.
  */
 export function causeOfStored(
-  { scenario, history, logs, result }: StoredRun,
+  stored: StoredRun,
   failure: Failure,
+  others?: ComparedLogs,
+  confirmed?: readonly FaultRecord[],
+): Explained['cause'] {
+  return causeOfAnomaly(stored, anomaliesLike(failure, stored.result!.results)[0]!, others, confirmed);
+}
+
+export function causeOfAnomaly(
+  { scenario, history, logs, result }: StoredRun,
+  anomaly: Anomaly,
   others: ComparedLogs = { failing: [], passing: [] },
   confirmed: readonly FaultRecord[] = [],
 ): Explained['cause'] {
   const { faults, outages, results } = result!;
-  const anomaly = anomaliesLike(failure, results)[0]!;
   const rows = timelineOf({ history, logs, faults }, anomaly, others);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
   return {
@@ -59,14 +68,19 @@ export function causeOfStored(
   };
 }
 
-/** The result when there was no time to shrink. An earlier explanation knows at least as much, and stays. */
+/**
+ * The result when there was no time to shrink. `recorded` is the cause that the run's recording shows. An
+ * earlier explanation stays, unless it was made without any recording.
+ */
 export async function explainUnshrunk(
   { stored, anomaly }: ShrinkRequest,
   context: Context,
+  recorded?: Explained['cause'],
 ): Promise<Explained> {
-  const cause = causeOfStored(stored, failureOf(stored, anomaly));
+  const cause = recorded ?? causeOfStored(stored, failureOf(stored, anomaly));
   const cutoff = cutoffOf(context);
-  if (stored.cause === undefined || anomaly !== undefined)
+  const knowsMore = recorded !== undefined && stored.cause?.steps === undefined;
+  if (stored.cause === undefined || anomaly !== undefined || knowsMore)
     return { cause, cutoff, report: await storeCause(stored, cause, context) };
   // The earlier command has rendered the report with that explanation, and there is no time to do so again.
   const rendered = path.join(stored.dir, FILES.report);

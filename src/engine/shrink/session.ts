@@ -1,7 +1,6 @@
 /** The workers, the budget and the progress line of a shrink, and the measurements that may follow it. */
 import path from 'node:path';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
-import type { Reproduction } from '../../core/reproduction.ts';
 import { strictDiskNeed } from '../../rca/strict-disk.ts';
 import type { Variant } from '../../rca/variants.ts';
 import { mayCutPower } from '../../run/adaptive/kinds.ts';
@@ -12,6 +11,7 @@ import type { Shrinking } from '../../views/shrinking.ts';
 import type { ShrinkTracker } from '../context.ts';
 import { FAILURES_MIN, totalOf } from '../fix/baseline.ts';
 import type { TimeBudget } from '../time-budget.ts';
+import type { RecordedOriginal } from './recorded-original.ts';
 import type { TrialPool } from './trial-pool.ts';
 
 /** Of the baseline's budget. In the rest, the worker ends its last variant and sends the results. */
@@ -25,8 +25,8 @@ export interface ShrinkSession {
   readonly isOfServer: boolean;
   /** The nemeses of the original run. */
   readonly nemeses: readonly Nemesis[];
-  /** See `FirstCandidates.prefixes`. */
-  readonly prefixes: readonly Reproduction[];
+  /** Set if the request has `onOriginal`, the target is a server, and its run could be recorded. */
+  readonly original: RecordedOriginal | undefined;
   /** The time of the trials that a later command takes from the cache. Set when the search has ended. */
   readonly cachedMs?: number;
 }

@@ -23,11 +23,7 @@ export function conclusionLines(cause: Explained['cause']): string[] {
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
     ...paragraph(conclusion),
-    ...paragraph(
-      cause.originalConclusion
-        ? ['The original run shows a cause that the shrunk run does not.', ...cause.originalConclusion]
-        : [],
-    ),
+    ...otherCauseLines(cause.originalConclusion),
     ...paragraph([
       ...violationLines(firstViolation ?? null, conclusion),
       ...(isRepeated ? [] : [`Anomaly: ${anomaly}`]),
@@ -37,6 +33,13 @@ export function conclusionLines(cause: Explained['cause']): string[] {
     ...timelineLines(cause),
     '',
   ];
+}
+
+/** `original` is the cause of the original run, if shrinking has lost it. */
+export function otherCauseLines(original: readonly string[] | undefined): string[] {
+  return paragraph(
+    original ? ['The original run shows a cause that the shrunk run does not.', ...original] : [],
+  );
 }
 
 /** A long timeline keeps its witness and then its faults, and fills the remaining rows from its end. */

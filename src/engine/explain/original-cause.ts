@@ -1,0 +1,55 @@
+/** What the recording of the original run says about the cause, by itself and beside the shrunk run. */
+import type { Catalog } from '../../catalog.ts';
+import type { Reproduction } from '../../core/reproduction.ts';
+import { diagnose, isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
+import type { StoredRun } from '../../store/stored-run.ts';
+import type { Explained } from '../../views/explained.ts';
+import { type RecordedOriginal, recordWithActions } from '../shrink/recorded-original.ts';
+import type { ShrinkSession } from '../shrink/session.ts';
+import { withMask } from './observed-replay.ts';
+import { causeOfAnomaly } from './original-run.ts';
+
+/** Undefined if the recording does not show the cause. */
+export async function recordedCause(
+  stored: StoredRun,
+  original: RecordedOriginal,
+  catalog: Catalog,
+): Promise<Explained['cause'] | undefined> {
+  if (original.diagnosis === undefined) return undefined;
+  const { stage, defect } = original.diagnosis;
+  const cause = causeOfAnomaly(stored, original.storedAnomaly);
+  return {
+    ...cause,
+    // The last sentence says what the clients saw, which the recording's shorter waits would misstate.
+    conclusion: [...(await maskedSentences(original, catalog)), cause.conclusion.at(-1)!],
+    diagnosis: { stage, defect },
+    summary: 'The conclusion comes from the recorded calls of the original run, without shrinking.',
+  };
+}
+
+/** The original run's cause, if the shrunk run does not show it. Null if there is no time to compare them. */
+export async function lostCause(
+  smallest: Reproduction,
+  { original, pool, budget, tracker }: ShrinkSession,
+  catalog: Catalog,
+): Promise<readonly string[] | undefined | null> {
+  if (original?.diagnosis === undefined) return undefined;
+  tracker.phase('comparing the causes');
+  const record = await recordWithActions(smallest, pool, budget.signal(), catalog);
+  if (record === null) return null;
+  const { anomaly } = record;
+  const unshrunk = { ...original.record, nodes: nodesOfScenario(original.prefix.scenario) };
+  const shrunk =
+    anomaly && diagnose({ ...record, anomaly, unshrunk, nodes: nodesOfScenario(smallest.scenario) });
+  return isOtherCause(original.diagnosis, shrunk) ? maskedSentences(original, catalog) : undefined;
+}
+
+async function maskedSentences(
+  { record, prefix, diagnosis }: RecordedOriginal,
+  catalog: Catalog,
+): Promise<readonly string[]> {
+  const { mask } = await withMask(record, prefix, catalog);
+  return mask.excerpts(diagnosisSentences(diagnosis!));
+}

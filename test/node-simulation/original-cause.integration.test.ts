@@ -1,0 +1,55 @@
+/** The cause of a server's failure is known before shrinking, and neither a cutoff nor shrinking hides it. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { TrialPool } from '../../src/engine/shrink/trial-pool.ts';
+import { InProcessUser } from '../cli/in-process.ts';
+import { withoutBaseline } from './without-baseline.ts';
+
+const user = new InProcessUser({
+  'target.yaml': `run: node {dir}/server.mjs
+ports: [8080]
+clients: { set: { http: { add: 'POST /{key}/{value}', read: 'GET /{key}' } } }
+`,
+  'server.mjs': `import fs from 'node:fs';
+import http from 'node:http';
+http.createServer(({ method, url }, response) => {
+  const [, key, value] = url.split('/');
+  if (method === 'POST') fs.appendFileSync(key, value + ' ');
+  const text = method === 'GET' && fs.existsSync(key) ? fs.readFileSync(key, 'utf8') : '';
+  response.end(JSON.stringify([...new Set(text.match(/\\d+ /g))].map(Number)));
+}).listen(8080);`,
+  'power.yaml': '- { at: 1, fault: power, for: 0.1 }',
+});
+const CAUSE = /lost power/;
+
+async function storeFailure(): Promise<void> {
+  const load = '-t 2 -r 8 -c 1 --nodes 1 --recovery 1 --seed 1';
+  const failed = await user.run(`test target.yaml --on sim --schedule power.yaml ${load} --no-report`);
+  expect(failed.exitCode, failed.stdout + failed.stderr).toBe(1);
+}
+
+it('explain prints and stores the cause although no trial has ended', async () => {
+  await storeFailure();
+  const { stdout } = await user.runHere('explain latest', { jobMs: 1000, interruptMs: 1500 });
+  const [early, rest] = stdout.split('That describes the original run');
+  expect(early).toMatch(CAUSE);
+  expect(rest).toContain('recorded calls of the original run');
+  expect(JSON.parse(user.read('runs/latest/explanation.json')).diagnosis.stage).toBe('durable');
+});
+
+it.each([false, true])(
+  "shrink quotes the original's cause only if the result hides it: %s",
+  async (isHidden) => {
+    await storeFailure();
+    withoutBaseline();
+    const { record } = TrialPool.prototype;
+    const spy = vi.spyOn(TrialPool.prototype, 'record').mockImplementation(async function (...args) {
+      const made = await record.apply(this, args);
+      return isHidden && this.runs > 0 ? { ...made, actions: [] } : made;
+    });
+    onTestFinished(() => spy.mockRestore());
+    const { stdout } = await user.runHere('shrink latest --no-report');
+    const [, quoted] = stdout.split('The original run shows a cause that the shrunk run does not.');
+    expect(stdout).toContain('Shrunk to 1 fault');
+    expect(quoted).toEqual(isHidden ? expect.stringMatching(CAUSE) : undefined);
+  },
+);
