@@ -116,7 +116,7 @@ export interface RunRequest extends LearningReports {
   readonly recorder?: Recorder;
   /** Set if only this checker's result matters, which may save the wait for liveness invariants. */
   readonly soughtChecker?: string;
-  /** The periods to which a simulated run may extend its recovery while it fails, the shortest first. */
+  /** The periods to which the run may extend its recovery while it fails, the shortest first. */
   readonly longerRecoveries?: readonly RecoveryPeriod[];
   /** Called at each such extension, with the run so far and the checks that it has failed. */
   onExtend?(soFar: RunOutcome): void;
@@ -309,11 +309,13 @@ async function runAssembled(
   const fileGuard = UserFileGuard.forExistingTests(parts, onNote);
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
-  const shortRecovery =
-    given.shortRecovery && new ShortRecovery(withFirstRecovery(given), () => cluster.trace?.length ?? 0);
-  const periods = new RecoveryPeriods(given, (hasFinalReads) =>
-    extension ? cluster.time.unguarded?.(() => nextPeriod(stage, extension, logs, hasFinalReads)) : undefined,
-  );
+  const eventCount = parts.deployment.deterministic ? () => cluster.trace?.length ?? 0 : undefined;
+  const shortRecovery = given.shortRecovery && new ShortRecovery(withFirstRecovery(given), eventCount);
+  const periods = new RecoveryPeriods(given, (hasFinalReads) => {
+    if (!extension) return undefined;
+    const decide = (): RecoveryPeriod | undefined => nextPeriod(stage, extension, logs, hasFinalReads);
+    return cluster.time.unguarded ? cluster.time.unguarded(decide) : decide();
+  });
   const stage: Stage = {
     request,
     parts,
@@ -425,7 +427,8 @@ function nextPeriod(
   if (decision === undefined) return undefined;
   const record = { ...soFar, ...mask.messages({ results: decision.failed }) };
   const outcome = { ...record, ...verdictOfRun(record), counts, trace: undefined };
-  cluster.time.afterEvent?.(() => request.onExtend?.(outcome));
+  if (cluster.time.afterEvent) cluster.time.afterEvent(() => request.onExtend?.(outcome));
+  else request.onExtend?.(outcome);
   return decision.period;
 }
 

@@ -53,7 +53,7 @@ export interface TestedSeeds extends Omit<Tested, 'seed'> {
   readonly firstSeed?: number;
   /** Runs seeds for this many seconds, or until `seeds` are done if that is given too. */
   readonly budgetS?: number;
-  /** Default: `guided` in the simulator. `random`: independent seeds, with faults at random times. */
+  /** Default: `guided`. `random`: independent seeds, with faults at random times. */
   readonly search?: 'guided' | 'random';
 }
 

@@ -147,7 +147,7 @@ const soak: CommandSpec = {
       },
       search: {
         takes: 'NAME',
-        doc: 'guided (default in the simulator): recipes that suit what the nodes do; random: faults at random times',
+        doc: 'guided (default): recipes that suit what the nodes do; random: faults at random times',
       },
       'keep-going': {
         short: 'k',

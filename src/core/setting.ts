@@ -31,8 +31,8 @@ export interface Setting {
    */
   readonly formerDefault?: SettingValue;
   /**
-   * A simulated run picks one of these by its seed: a list for all workloads, or one for each workload whose
-   * guarantees the values keep. Consider including the default.
+   * A simulated run, or a seed of a guided soak, picks one of these: a list for all workloads, or one for
+   * each workload whose guarantees the values keep. Consider including the default.
    */
   readonly sampled?: readonly SettingValue[] | Readonly<Record<string, readonly SettingValue[]>>;
   /** @deprecated Use `sampled`. */

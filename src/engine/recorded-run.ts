@@ -8,7 +8,8 @@ import path from 'node:path';
 import { resourcesYaml } from '../catalog/resources-yaml.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import type { Plan } from '../core/plan.ts';
-import type { Scenario } from '../core/scenario.ts';
+import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
+import { type RecoveryPeriod, type Scenario, withWholeRecovery } from '../core/scenario.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import { assemble } from '../run/assemble.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
@@ -25,6 +26,8 @@ import { renderReport } from './report.ts';
 import { RunRecorder } from './run-recorder.ts';
 import { resultOf } from './run-result.ts';
 import { seedResultOf } from './seeds/seed.ts';
+import { recoveryBeyondPeriod } from './seeds/slow-recovery.ts';
+import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 
 /** How runs are stored. */
 export interface Recording {
@@ -43,9 +46,16 @@ export interface RecordingRequest extends Recording {
   readonly position?: Position | undefined;
   /** The trace hash of an earlier run of the same request. This run is then the replay of that one. */
   readonly replayedHash?: string | null;
+  /** See `RunRequest`. Only for a real run. */
+  readonly longerRecoveries?: readonly RecoveryPeriod[];
+  readonly warnsOfSchedule?: boolean;
 }
 
-type RecordedSeed = RecordedRun & { readonly seed: SeedResult };
+type RecordedSeed = RecordedRun & {
+  readonly seed: SeedResult;
+  /** Set if the run had `longerRecoveries`, and has failed with only anomalies that waiting may cure. */
+  readonly isCurable?: true;
+};
 
 /** Throws if the run cannot be made, or cannot be stored and is not invalid. The cluster is closed anyway. */
 export async function recordedRun(request: RecordingRequest, context: Context): Promise<RecordedSeed> {
@@ -87,19 +97,27 @@ interface Destination {
 }
 
 async function record(
-  { scenario, plan, inherited = {}, verify = false, report, replayedHash = null }: RecordingRequest,
+  given: RecordingRequest,
   { writer, tracker, startedAt }: Destination,
   context: Context,
 ): Promise<RecordedSeed> {
+  const { plan, inherited = {}, verify = false, report, replayedHash = null, longerRecoveries = [] } = given;
   const { catalog, observer } = context;
   const recorder = new RunRecorder(writer, observer.onLog);
   const signal = AbortSignal.any([context.signal, recorder.failed]);
-  const request = { scenario, catalog, signal, recordTrace: verify, ...(plan && { plan }) };
+  const request = { scenario: given.scenario, catalog, signal, recordTrace: verify, ...(plan && { plan }) };
   const startMs = performance.now();
+  let excused: SlowRecovery | undefined;
   const outcome = await run({
     ...request,
     inherited,
     recorder,
+    longerRecoveries,
+    onExtend(soFar) {
+      const { recoveryS } = soFar.scenario;
+      observer.note(`faultline: the system has not recovered within ${recoveryS} s, so the run continues`);
+      excused = recoveryBeyondPeriod({ ...soFar, scenario: withWholeRecovery(soFar.scenario) }) ?? excused;
+    },
     onPhase: (activity) => tracker.phase(activity),
     onNote: (text) => observer.note(`faultline: ${text}`),
     ...learningReports(context),
@@ -110,6 +128,9 @@ async function record(
     onBegin: (progress) => tracker.begin(progress),
   }).finally(() => recorder.stop());
   const wallMs = performance.now() - startMs;
+  const isExtended = outcome.scenario.recoveryS > given.scenario.recoveryS;
+  // Only a replay needs the earlier periods. The checkers allow the time of the last one.
+  const scenario = isExtended ? withWholeRecovery(outcome.scenario) : given.scenario;
 
   /** An anomaly that was found is reported even if the disk is full. */
   const store = (write: () => void): boolean => {
@@ -123,11 +144,19 @@ async function record(
       return false;
     }
   };
+  if (isExtended) store(() => writer.file(FILES.scenario, storedText('scenario', scenario)));
   const hasPlan = store(() => writer.file(FILES.plan, `${JSON.stringify(planOfRun(outcome, scenario))}\n`));
   const replayed = await replayOf(outcome, request, replayedHash, () => tracker.phase('replaying'));
   const result = await resultOf({ scenario, outcome, startedAt, wallMs, replayed });
   const isStored = hasPlan && store(() => writer.result(result));
-  const recorded = { dir: writer.dir, result, replayed, seed: seedResultOf(scenario, outcome, replayed) };
+  const hasFailed = outcome.valid === false;
+  const seed = {
+    ...(excused && !hasFailed && { slowestRecovery: excused }),
+    ...seedResultOf(scenario, outcome, replayed, given),
+  };
+  const isCurable =
+    hasFailed && longerRecoveries.length > 0 && (await finalAnomaliesOf(outcome, catalog)).length === 0;
+  const recorded = { dir: writer.dir, result, replayed, seed, ...(isCurable && { isCurable }) };
   if (!report || !isStored) return { ...recorded, report: null };
   tracker.phase('rendering the report');
   try {

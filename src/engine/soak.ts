@@ -7,12 +7,11 @@
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { isSimulated } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { reasoned } from '../core/verdict/reason.ts';
 import { assemble } from '../run/assemble.ts';
 import { noteFallbacks } from '../run/native-fallback.ts';
-import { resolveScenario, type ScenarioInput } from '../run/resolve.ts';
+import type { ScenarioInput } from '../run/resolve.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import {
   type RecordedRun,
@@ -27,6 +26,7 @@ import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { failoverSeeds } from './search/failover-seeds.ts';
 import { areOpen } from './search/open-options.ts';
+import { realDeployment } from './search/real-deployment.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, recipeName, Search as SeedSearch } from './search/search.ts';
 import { scenarioOf } from './seeds/seed.ts';
@@ -45,7 +45,7 @@ export interface SoakRequest {
   readonly input: ScenarioInput;
   /** Whether what the input leaves open is sampled per seed, or takes its default. */
   readonly open: 'sampled' | 'default';
-  /** How sampled seeds are chosen. Default: `guided` in the simulator, where alone it is possible. */
+  /** How sampled seeds are chosen. Default: `guided`. */
   readonly search?: Search | undefined;
   readonly firstSeed: number;
   /** Infinity: as many as the budget allows. */
@@ -83,8 +83,10 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const { plugin: target } = await catalog.target(input.target);
   const opening = open === 'sampled' ? await failoverSeeds(input, firstSeed, seeds, catalog) : [];
   const [nextSeed, seedsLeft] = [firstSeed + opening.length, seeds - opening.length];
-  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, nextSeed, seedsLeft)) : null;
-  const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
+  const budget = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context);
+  const real = await realDeployment(input, catalog);
+  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, nextSeed, seedsLeft, real && { ...real, budget })) : null;
+  const deadline = budget?.signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs =
     search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
@@ -170,8 +172,7 @@ async function runsAllWorkloads(
   const isUsers = isServer(target) && !catalog.names('target').includes(input.target);
   // Every Compose project has the workload for test commands, whether it has any or not.
   const own = Object.keys(target.clients).filter((name) => name !== TEST_COMMANDS);
-  if (!isUsers || own.length < 2) return false;
-  return isSimulated(await resolveScenario({ ...input, seed: 0 }, catalog));
+  return isUsers && own.length > 1;
 }
 
 /** Validates what can be validated before the first seed. */
@@ -203,20 +204,15 @@ async function planSoak(
     hasCodeCoverage,
     jobs: 1,
   };
+  const isGuided = open === 'sampled' && search !== 'random';
   if (deployment.deterministic !== true) {
-    if (search === 'guided')
-      throw new BadInputError(
-        'bad-option',
-        `--search guided works only in the simulator, not with --on ${on}`,
-      );
-    if ((workers ?? 1) <= 1) return { subject, execution: { kind: 'recorded', recording }, isGuided: false };
+    if ((workers ?? 1) <= 1) return { subject, execution: { kind: 'recorded', recording }, isGuided };
     throw new BadInputError(
       'bad-option',
       `--jobs must be 1 on ${on}: concurrent real runs disturb each other`,
     );
   }
   const jobs = Math.min(seeds, workers ?? availableParallelism());
-  const isGuided = open === 'sampled' && search !== 'random';
   if (jobs === 0) return { subject, execution: { kind: 'inline' }, isGuided };
   return {
     subject: { ...subject, jobs },

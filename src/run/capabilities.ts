@@ -40,6 +40,12 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
   return [...deployment.capabilities.filter((each) => !lacking.includes(each)), ...own];
 }
 
+/** The capabilities that `all`, a group or a soak may use. The others apply only if a nemesis is named. */
+export function sampledCapabilities(setup: TargetDeployment): readonly Capability[] {
+  const optIn = isServer(setup.target) ? (setup.deployment.optInCapabilities ?? []) : [];
+  return capabilitiesOf(setup).filter((each) => !optIn.includes(each));
+}
+
 /** What the deployment must prepare for. */
 export function usedCapabilities(parts: {
   readonly nemeses: readonly Nemesis[];

@@ -1,5 +1,5 @@
 /**
- * Decides whether a simulated run continues with a longer recovery period, by checking its history so far.
+ * Decides whether a run continues with a longer recovery period, by checking its history so far.
  * An outage extends the load before the final reads. Data that the final reads lack extends it after them.
  * These checks only choose the length of the run: its verdict comes from the usual checks at its end.
  */
@@ -61,7 +61,7 @@ export class RecoveryExtension {
     if (period === undefined) return undefined;
     const checkers = this.#checkers.get(run.scenario.recoveryS)!;
     const ofOutages = checkers.filter(findsOutages);
-    const ofData = checkers.filter((each) => !findsOutages(each) && each.curableByWaiting?.length !== 0);
+    const ofData = checkers.filter(waitsForData);
     // Most runs pass, so the other checkers, which may be slow, run only after one of these has failed.
     const failed = runCheckers(hasFinalReads ? ofData : ofOutages, run).filter(
       ({ valid }) => valid === false,
@@ -87,6 +87,11 @@ export class RecoveryExtension {
     const elapsedS = (durationMs - lastHealMs(faults)) / 1000;
     return this.#periods.find(({ recoveryS }) => recoveryS > elapsedS) ?? this.#periods.at(-1);
   }
+}
+
+/** Whether more time may cure an anomaly of this checker in a system that already responds. */
+export function waitsForData(checker: Checker): boolean {
+  return !findsOutages(checker) && checker.curableByWaiting?.length !== 0;
 }
 
 function findsOutages({ anomalyTraits = {} }: Checker): boolean {

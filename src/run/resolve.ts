@@ -194,11 +194,10 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
   const isSimulated = deployment.deterministic === true;
   const earlier = input.earlierRecoveries ?? [];
-  if ((input.shortRecovery === true || earlier.length > 0) && !isSimulated)
+  if (earlier.length > 0 && !isSimulated)
     throw new BadInputError(
       'bad-option',
-      `${input.shortRecovery ? '--short-recovery' : '--earlier-recovery'} works only in the simulator, ` +
-        `not with --on ${deployment.name}`,
+      `--earlier-recovery works only in the simulator, not with --on ${deployment.name}`,
     );
   const settings = resolveSettings(target.plugin, {
     given: input.settings ?? {},

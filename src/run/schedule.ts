@@ -81,15 +81,16 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): Gen
     lateDuplicatesMs,
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
+  const isRealTime = parts.deployment.deterministic !== true;
   const faults = (startNs: number) =>
-    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf }, startNs));
+    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime }, startNs));
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions()), { ...live, periods }),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
     waitsForHeals:
-      parts.deployment.deterministic !== true ||
+isRealTime ||
       traitsOf(target).isExternal ||
       scenario.schedule !== undefined,
     short: recoveryS > 0 ? live.shortRecovery : undefined,
@@ -150,6 +151,7 @@ function paced(
 /** The nemeses, and what they are run with. */
 interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers' | 'activity'> {
   readonly optionsOf: OptionsOf;
+  readonly isRealTime?: boolean;
 }
 
 function regularFaults(scenario: Scenario, injection: Injection, startNs: number): GeneratorLike {
@@ -186,7 +188,7 @@ function triggerableOf(nemeses: readonly Nemesis[], optionsOf: Injection['option
 function faultsOfRound(
   { beginNs, endNs, nemeses }: Round,
   intervalMs: number,
-  { triggers, activity, optionsOf }: Injection,
+  { triggers, activity, optionsOf, isRealTime = false }: Injection,
 ): GeneratorLike {
   const intervalNs = Math.min(intervalMs * 1e6, (endNs - beginNs) / 4);
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
@@ -210,6 +212,7 @@ function faultsOfRound(
           optionsOf,
           triggers,
           intervalNs: Math.round(intervalNs),
+isRealTime,
         })
       : triggers === undefined
         ? null

@@ -1,10 +1,13 @@
 /**
- * Ends a recovery period of a simulated run once the system has recovered (`--short-recovery`):
+ * Ends a recovery period once the system has recovered (`--short-recovery`):
  *
  * 1. The load continues until every client node and every function has answered, with no failure between.
  * 2. The clients pause, so that leases and timeouts can expire at little cost. The pause lasts until the end
  *    of the period, unless the system is so busy by itself that waiting would be most of the run's cost.
  * 3. The load resumes until the system has answered in the same way again.
+ *
+ * A pause saves nothing in real time. There the load continues after step 1, until the system has answered
+ * without a failure for two seconds and no older operation is in flight.
  */
 import type { ThreadId } from '../core/context.ts';
 import { isDeliberate, isUnsent, responseKind } from '../core/errors.ts';
@@ -22,19 +25,21 @@ const PAUSE_EVENTS_RATIO = 0.25;
 /** Of this many consecutive seeds, one pauses until the period ends at any cost, to show late anomalies. */
 const WHOLE_PAUSE_EVERY = 4;
 const PAUSE_STEP_NS = 250e6;
+const STEADY_NS = 2e9;
 
 /** Watches the client operations for evidence of recovery. It is shared by all states of the main phase. */
 export class ShortRecovery {
-  /** When the load ended, if the clients have paused. */
+  /** When the load ended, if the clients have paused or the period was cut short. */
   endedAtNs: number | undefined;
   readonly #recoveryNs: number;
   readonly #hurriedRate: number;
   readonly #nodeCount: number;
-  readonly #eventCount: () => number;
+  /** Undefined in real time. */
+  readonly #eventCount: (() => number) | undefined;
   readonly #isPauseWhole: boolean;
   /** The functions that have been served at any time. */
   readonly #working = new Set<string>();
-  /** When each thread invoked its latest operation. */
+  /** When each thread invoked the operation that it has in flight. */
   readonly #invokedNs = new Map<ThreadId, number>();
   /** The evidence comes from the operations that were invoked from this time on. */
   #sinceNs = 0;
@@ -42,8 +47,10 @@ export class ShortRecovery {
   readonly #served = new Set<string>();
   #pause: { readonly eventsMax: number; untilNs: number } | undefined;
   #resumedNs = -Infinity;
+  /** When the evidence became complete. */
+  #recoveredNs = Infinity;
 
-  constructor(scenario: Scenario, eventCount: () => number) {
+  constructor(scenario: Scenario, eventCount?: () => number) {
     const { seed, nodes, clientNodes, concurrency, rate, recoveryS } = scenario;
     this.#hurriedRate = Math.min(rate, HURRIED.rateMax);
     this.#recoveryNs = recoveryS * 1e9;
@@ -59,6 +66,7 @@ export class ShortRecovery {
     this.#sinceNs = Math.max(this.#sinceNs, sinceNs);
     this.#answersByNode.fill(0);
     this.#served.clear();
+    this.#recoveredNs = Infinity;
   }
 
   observe({ op, thread }: GeneratorEvent): void {
@@ -66,14 +74,17 @@ export class ShortRecovery {
       this.#invokedNs.set(thread, op.timeNs);
       return;
     }
+    const invokedNs = this.#invokedNs.get(thread)!;
+    this.#invokedNs.delete(thread);
     if (isUnsent(op.error)) return;
     const response = responseKind(op.type, op.error);
     const isServed = response === 'served';
     if (isServed) this.#working.add(op.f);
-    if (this.#invokedNs.get(thread)! < this.#sinceNs) return;
+    if (invokedNs < this.#sinceNs) return;
     if (isDeliberate(response)) this.#answersByNode[thread % this.#nodeCount]!++;
     else this.restart(op.timeNs);
     if (isServed) this.#served.add(op.f);
+    if (this.#recoveredNs === Infinity && this.hasRecovered) this.#recoveredNs = op.timeNs;
   }
 
   /** At a low `--recovery-rate`, the evidence would take seconds, which a busy system makes expensive. */
@@ -102,6 +113,7 @@ export class ShortRecovery {
 
   /** Called in the last recovery period. A time means that the clients pause at least until then. */
   next(nowNs: number, periodEndNs: number): 'load' | 'end' | number {
+    if (this.#eventCount === undefined) return this.#nextInRealTime(nowNs);
     if (this.#pause === undefined) {
       if (!this.hasRecovered) return 'load';
       const eventsMax = this.#isPauseWhole ? Infinity : this.#eventCount() * (1 + PAUSE_EVENTS_RATIO);
@@ -118,5 +130,13 @@ export class ShortRecovery {
     this.#resumedNs = nowNs;
     this.restart(nowNs);
     return 'load';
+  }
+
+  #nextInRealTime(nowNs: number): 'load' | 'end' {
+    const sinceNs = nowNs - STEADY_NS;
+    if (this.#isPauseWhole || !this.hasRecovered || this.#recoveredNs > sinceNs) return 'load';
+    if ([...this.#invokedNs.values()].some((invokedNs) => invokedNs < sinceNs)) return 'load';
+    this.endedAtNs = nowNs;
+    return 'end';
   }
 }

@@ -78,6 +78,21 @@ export function withGuidedDraws(
   return { ...Object.fromEntries(draws), ...given };
 }
 
+/**
+ * The given settings, and the values that a simulated run of the seed would draw from `sampled`. A real run
+ * draws nothing by itself, so the values count as given.
+ */
+export function withSampledDraws(
+  target: AnyTarget,
+  input: Pick<Required<SettingInput>, 'given' | 'seed' | 'workload'>,
+): Settings {
+  const draws = Object.entries(resolveSettings(target, { ...input, isSimulated: true }))
+    .filter(([name, { by }]) => by === 'seed' && target.settings?.[name]?.sampled !== undefined)
+    .filter(([name, { value }]) => value !== settingDefault(name, target.settings![name]!))
+    .map(([name, { value }]) => [name, value]);
+  return { ...Object.fromEntries(draws), ...input.given };
+}
+
 /** Throws `BadInputError` for a declaration that would silently try nothing. */
 function valuesIn(
   field: 'sampled' | 'simulated' | 'guided',

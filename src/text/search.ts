@@ -1,5 +1,5 @@
 /** The lines of a soak's summary about its recipes, and about the facts from which it chose them. */
-import { type Topology, untriedRecipes } from '../views/search.ts';
+import { type SearchSummary, type Topology, untriedRecipes } from '../views/search.ts';
 import type { SoakResult } from '../views/seed.ts';
 import { grouped, labelled } from './format.ts';
 
@@ -32,7 +32,17 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
       inconclusive.map(({ name }) => name),
     ),
     ...line(`not tried (all recipes need at least ${grouped(seedsMin)} seeds)`, untriedNames),
+    ...line('left out on this deployment', omittedByNeed(search)),
   ];
+}
+
+function omittedByNeed({ omitted = [] }: SearchSummary): string[] {
+  const names = new Map<string, string[]>();
+  for (const { name, needs } of omitted) {
+    const lacking = needs.join(' or ');
+    names.set(lacking, [...(names.get(lacking) ?? []), name]);
+  }
+  return [...names].map(([lacking, recipes]) => `${recipes.join(', ')} (no ${lacking})`);
 }
 
 function topologyLines({ calls, replicas, dependencies, stores, workers }: Topology): string[] {

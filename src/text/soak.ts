@@ -142,6 +142,7 @@ export function soakJson(soak: SoakResult): JsonObject {
     assertions: assertionsOf(results),
     coverage: coverageJson(coverage),
     recipes: soak.search?.recipes ?? [],
+    ...(soak.search?.omitted && { omittedRecipes: soak.search.omitted }),
     seeds: results.map(seedJson),
   };
 }

@@ -24,7 +24,7 @@ export const soak: Command = async (options, session) => {
   const budgetMs = options.budgetMs();
   const result = await runSoak(
     {
-      ...(await soakInput(options, context.catalog)),
+      ...(await soakInput(options, context.catalog, (text) => terminal.note(`faultline: ${text}`))),
       ...(budgetMs !== undefined && { budgetMs, seeds: options.whole('seeds', 1) ?? Infinity }),
       open: 'sampled',
       firstSeed: options.whole('first-seed', 0) ?? 0,

@@ -80,7 +80,7 @@ export const LOAD_OPTIONS = {
     doc: 'Operations per second after the time limit (default: as --rate; at most 25 for an installed program in the simulator)',
   },
   'short-recovery': {
-    doc: 'End the recovery period once the system has recovered, as a simulated soak of a server does',
+    doc: 'End the recovery period once the system has recovered, as many seeds of a soak do',
   },
   'load-delay': {
     takes: 'TIME',

@@ -1,7 +1,7 @@
 /**
  * Shares the cost of a search among its recipes. Seeds differ tenfold in cost, so with shares of the seeds
  * the most expensive recipe would take most of the time. Cost is counted in simulated events, which unlike
- * CPU time are the same in every run.
+ * CPU time are the same in every run. On a real deployment it is wall time.
  */
 import type { RecipeCoverage } from '../../views/search.ts';
 import type { Recipe } from './recipe.ts';
@@ -10,8 +10,8 @@ interface Account {
   started: number;
   finished: number;
   unknown: number;
-  /** The simulated events of the finished seeds. */
-  events: number;
+  /** The measured cost of the finished seeds. */
+  spent: number;
 }
 
 /** Until every recipe has run once, none runs more often than this. */
@@ -23,8 +23,10 @@ const LOOK_AHEAD = 0.3;
 export class Ledger {
   readonly #accounts = new Map<Recipe, Account>();
   readonly #workloadCount: number;
+  readonly #expectedCost: (recipe: Recipe) => number;
 
-  constructor(workloadCount: number) {
+  constructor(workloadCount: number, expectedCost = ({ cost }: Recipe): number => cost) {
+    this.#expectedCost = expectedCost;
     this.#workloadCount = workloadCount;
   }
 
@@ -37,10 +39,10 @@ export class Ledger {
     const unfinished = recipes.find((recipe) => !Number.isInteger(this.rounds(recipe)));
     if (unfinished !== undefined) return unfinished;
     const untried = recipes.filter((recipe) => this.rounds(recipe) === 0);
-    const eventsPerUnit = this.#eventsPerUnit();
+    const spentPerUnit = this.#spentPerUnit();
     const lead = (recipe: Recipe): number => {
-      const { finished, events } = this.#account(recipe);
-      const cost = finished > 0 ? events / finished / eventsPerUnit : recipe.cost;
+      const { finished, spent } = this.#account(recipe);
+      const cost = finished > 0 ? spent / finished / spentPerUnit : this.#expectedCost(recipe);
       // A recipe that tests nothing, even after it has adapted, leaves most of its share to the others.
       const weight = weights.get(recipe)! / Math.max(1, this.misses(recipe)) ** 2;
       return ((this.rounds(recipe) + LOOK_AHEAD) * cost) / weight;
@@ -57,10 +59,10 @@ export class Ledger {
     return this.#account(recipe).started++;
   }
 
-  finish(recipe: Recipe, events: number, isUnknown: boolean): void {
+  finish(recipe: Recipe, spent: number, isUnknown: boolean): void {
     const account = this.#account(recipe);
     account.finished++;
-    account.events += Math.max(1, events);
+    account.spent += Math.max(1, spent);
     if (isUnknown) account.unknown++;
   }
 
@@ -87,17 +89,17 @@ export class Ledger {
 
   #account(recipe: Recipe): Account {
     if (!this.#accounts.has(recipe))
-      this.#accounts.set(recipe, { started: 0, finished: 0, unknown: 0, events: 0 });
+      this.#accounts.set(recipe, { started: 0, finished: 0, unknown: 0, spent: 0 });
     return this.#accounts.get(recipe)!;
   }
 
-  /** Converts events into the unit of `Recipe.cost`. */
-  #eventsPerUnit(): number {
-    let [events, units] = [0, 0];
-    for (const [{ cost }, account] of this.#accounts) {
-      events += account.events;
-      units += account.finished * cost;
+  /** Converts measured costs into the unit of the expected ones. */
+  #spentPerUnit(): number {
+    let [spent, units] = [0, 0];
+    for (const [recipe, account] of this.#accounts) {
+      spent += account.spent;
+      units += account.finished * this.#expectedCost(recipe);
     }
-    return events / units;
+    return spent / units;
   }
 }

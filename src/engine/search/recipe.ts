@@ -1,4 +1,5 @@
 /** What a recipe is. `recipes.ts` has the table. */
+import type { Capability } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
@@ -63,6 +64,8 @@ export interface Recipe {
   readonly finds: string;
   /** The precondition: a server target must have some of these. */
   readonly requires?: 'replicas' | 'dependencies' | 'stores' | 'workers' | 'rareCalls';
+  /** A real deployment runs the recipe only if it has all of these. None has triggers or branches. */
+  readonly needs?: readonly (Capability | 'simulator')[];
   /** The recipe runs only if the user has left these decisions open. */
   readonly decides: readonly (keyof OpenOptions)[];
   /** The recipe also runs if the user has given this pace. `random` stands for any other given timing. */
@@ -75,7 +78,7 @@ export interface Recipe {
   readonly weight: number;
   /** The same for a program on `Env` or a Maelstrom node. Without it, the recipe is only for servers. */
   readonly envWeight?: number;
-  /** The expected cost of a seed relative to the other recipes, until the search has measured it. */
+  /** The expected cost of a simulated seed relative to the other recipes, until it has been measured. */
   readonly cost: number;
   /** What the recipe finds depends on the requests, so it runs for each workload before the next recipe. */
   readonly isPerWorkload?: true;

@@ -4,18 +4,19 @@ import type { Catalog } from '../../catalog.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { ANY_TRIGGER } from '../../core/faults/trigger.ts';
 import { KeyedRandom } from '../../core/random.ts';
-import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
+import { type Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve/resolve-search.ts';
-import type { ScenarioInput } from '../../run/resolve.ts';
-import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
-import { withGuidedDraws } from '../../target/resolve-settings.ts';
+import { defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
+import { isServer, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
+import { withGuidedDraws, withSampledDraws } from '../../target/resolve-settings.ts';
 import { ALL, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 import { areOpen, openOptions } from './open-options.ts';
+import { realDeployment, realTimeLoad } from './real-deployment.ts';
 import type { Choice, Draw, Load, Recipe, SystemFacts } from './recipe.ts';
 import { recipeNamed } from './recipes.ts';
 
@@ -40,6 +41,7 @@ interface Subject {
   readonly input: ScenarioInput;
   readonly target: LoadedTarget;
   readonly workload: string;
+  readonly isReal: boolean;
 }
 
 /** Explicit inputs are kept; the rest is sampled from the seed. */
@@ -53,7 +55,8 @@ export async function sampleScenario(
   const served = Object.keys(target.clients);
   const workloads = input.workload === ALL ? served : [input.workload ?? served[0]!];
   const workload = workloadInTurn(choice, workloads);
-  const subject = { input, target, workload };
+  const isReal = (await realDeployment(input, catalog)) !== undefined;
+  const subject = { input, target, workload, isReal };
   const chosen = recipeNamed(choice.recipe);
   // A test command has a load of its own, which no recipe can replace.
   const recipe = workload === TEST_COMMANDS && chosen.hasExactLoad ? recipeNamed('light-load') : chosen;
@@ -70,12 +73,13 @@ export async function sampleScenario(
   };
   const { choose = mixNemeses, isTriggered, checksAnswers, ...options } = recipe.options(draw);
   const defaults = fittedToTarget(options, draw, subject);
-  const rivals = await rivalsIn(target, catalog);
+  const rivals = await rivalsIn(input, catalog);
+  const given = withGuidedDraws(target, { given: input.settings ?? {}, workload, seed });
   const scenario = await swarm(
     {
       ...(workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
       ...input,
-      settings: withGuidedDraws(target, { given: input.settings ?? {}, workload, seed }),
+      settings: isReal ? withSampledDraws(target, { given, workload, seed }) : given,
       ...(input.workload === ALL && { workload }),
     },
     seed,
@@ -84,7 +88,7 @@ export async function sampleScenario(
   );
   if (checksAnswers) return (await withoutFaults(scenario, target, catalog)) ?? scenario;
   // Triggers choose their own victims and times.
-  const mayTrigger = areOpen(input.triggers, input.nemesisTargets, input.schedule);
+  const mayTrigger = !isReal && areOpen(input.triggers, input.nemesisTargets, input.schedule);
   if (!isTriggered || !mayTrigger || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
 }
@@ -102,8 +106,9 @@ function loadInTurn(
   const [first = DEFAULT_LOAD] = recipe.loads;
   if (recipe.hasExactLoad) return first;
   const affordable = recipe.loads.filter(({ rate }) => rate <= rateMaxOf(subject));
-  const load =
+  const listed =
     round === 0 || affordable.length === 0 ? first : inTurn(affordable, turn, `${recipe.name} load`);
+  const load = subject.isReal ? realTimeLoad(listed, isServer(subject.target)) : listed;
   const stretchedS = Math.min(
     load.timeLimitS * Math.min(2 ** misses, STRETCH.factorMax),
     STRETCH.timeLimitSMax,
@@ -157,8 +162,7 @@ export async function possibleNemeses(
   isGuided: boolean,
   catalog: Catalog,
 ): Promise<readonly Nemesis[]> {
-  const { plugin: target } = await catalog.target(input.target);
-  const rivals = isGuided && input.nemeses === undefined ? await rivalsIn(target, catalog) : [];
+  const rivals = isGuided && input.nemeses === undefined ? await rivalsIn(input, catalog) : [];
   const possible = withRivals(await swarmNemeses(input, catalog), rivals);
   return possible.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -187,8 +191,9 @@ async function withoutFaults(
 }
 
 /** The nemeses that `all` leaves out, because they cannot be combined with another. */
-async function rivalsIn(target: LoadedTarget, catalog: Catalog): Promise<readonly Nemesis[]> {
-  const { plugin: deployment } = await catalog.find('deployment', SIMULATOR);
+async function rivalsIn(input: ScenarioInput, catalog: Catalog): Promise<readonly Nemesis[]> {
+  const { plugin: target } = await catalog.target(input.target);
+  const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultDeploymentOf(target));
   const supported = await supportedNemeses({ target, deployment, catalog });
   return supported.filter((each) => rivalOf(each, supported) !== undefined);
 }

@@ -24,13 +24,14 @@ import type { SearchSummary, Topology } from '../../views/search.ts';
 import { isVoidBurst, type SeedResult } from '../../views/seed.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
-import type { SeedJob, SeedOutcome } from '../seeds/seed-loop.ts';
+import { positionedJob, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL } from '../seeds/swarm.ts';
 import { applicableRecipes } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
 import { RareCalls } from './rare-calls.ts';
+import { expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
 import { BRANCH_RECIPE, BURST_RECIPE, recipeNamed } from './recipes.ts';
 import { assumedTopology, type DeclaredNodes, mergedFacts, observedTopology } from './topology.ts';
@@ -41,6 +42,12 @@ const LAG_RATIO = 0.25;
 /** Up to this many first seeds of a server run alone, until one has shown who calls whom. */
 const PROBES_MAX = 2;
 const NS_PER_MS = 1e6;
+/** A real seed always finishes, so one that is longer than this starts only if it fits into the budget. */
+const OVERRUN_S_MAX = 45;
+
+export interface RealSearch extends RealDeployment {
+  readonly budget?: { readonly leftMs: number } | undefined;
+}
 
 export class Search {
   readonly #input: ScenarioInput;
@@ -50,6 +57,8 @@ export class Search {
   readonly #roundCount: number;
   /** Undefined unless the target is a server. */
   readonly #declared: DeclaredNodes | undefined;
+  /** Undefined in the simulator. */
+  readonly #real: RealSearch | undefined;
   readonly #ledger: Ledger;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
@@ -59,14 +68,20 @@ export class Search {
   #hasValidBurst = false;
 
   /** `seedCount` is the number of seeds that are planned. */
-  constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number, seedCount = Infinity) {
+  constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number, seedCount = Infinity, real?: RealSearch) {
     const workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
     this.#input = input;
     this.#target = target;
     this.#firstSeed = firstSeed;
     this.#roundCount = seedCount / workloadCount;
     this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
-    this.#ledger = new Ledger(workloadCount);
+    this.#real = real;
+    this.#ledger = new Ledger(workloadCount, real && expectedSeedS);
+  }
+
+  /** Real seeds run one at a time, so each can depend on all outcomes before it. */
+  get isSequential(): boolean {
+    return this.#real !== undefined;
   }
 
   /** True for a server until a seed has shown its traffic. */
@@ -79,7 +94,10 @@ export class Search {
     const recipes = [...this.#weights().keys()]
       .map((recipe) => this.#ledger.coverage(recipe))
       .filter(({ name, seeds }) => seeds > 0 || name !== BRANCH_RECIPE.name);
-    return { recipes, ...(this.#observed && { topology: this.#observed }) };
+    const omitted = [...applicableRecipes(this.#input, this.#target, this.#facts()).keys()]
+      .map((recipe) => ({ name: recipe.name, needs: this.#unmetNeeds(recipe) }))
+      .filter(({ needs }) => needs.length > 0);
+    return { recipes, ...(omitted.length > 0 && { omitted }), ...(this.#observed && { topology: this.#observed }) };
   }
 
   /** The next seed, in the light of all that `learn` has been given. */
@@ -103,7 +121,8 @@ export class Search {
     const name = recipeName(spec);
     if ('error' in outcome || name === undefined) return;
     const { result, states = [] } = outcome;
-    this.#ledger.finish(recipeNamed(name), result.events ?? 0, result.valid === 'unknown');
+    const cost = this.#real === undefined ? (result.events ?? 0) : outcome.wallMs;
+    this.#ledger.finish(recipeNamed(name), cost, result.valid === 'unknown');
     // The branches of a failed run would mostly repeat its failure, and a schedule leaves few choices.
     const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
     if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
@@ -134,11 +153,21 @@ export class Search {
   #weights(): Map<Recipe, number> {
     const weights = applicableRecipes(this.#input, this.#target, this.#facts());
     if (!this.#corpus.canBranch) weights.delete(BRANCH_RECIPE);
+    for (const recipe of weights.keys()) if (this.#unmetNeeds(recipe).length > 0) weights.delete(recipe);
     return weights;
   }
 
+  #unmetNeeds(recipe: Recipe): readonly string[] {
+    return this.#real === undefined ? [] : unmetNeeds(recipe, this.#input, this.#real);
+  }
+
+  #affordableWeights(): Map<Recipe, number> {
+    const leftS = Math.max(OVERRUN_S_MAX, (this.#real?.budget?.leftMs ?? Infinity) / 1000);
+    return new Map([...this.#weights()].filter(([recipe]) => expectedSeedS(recipe) <= leftS));
+  }
+
   #dueRecipe(): Recipe {
-    const weights = this.#weights();
+    const weights = this.#affordableWeights();
     const burstRounds = this.#servesLate ? 2 : 1;
     // Two rounds must remain for faults, or the soak might end as unknown.
     const hasRoom = this.#roundCount > burstRounds + 1;
@@ -195,13 +224,15 @@ export class OrderedSearch {
     count: number,
     preceding: readonly SeedSpec[] = [],
   ): Generator<SeedJob | typeof WAIT> {
-    for (const spec of preceding) yield { spec };
+    const total = preceding.length + count;
+    for (const [index, spec] of preceding.entries()) yield positionedJob(spec, index, total);
     for (let index = 0; index < count; index++) {
-      const lag = Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
+      const lag = this.#search.isSequential ? 0 : Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
       const horizon = this.#search.lacksTopology && index <= PROBES_MAX ? index : index - lag;
       while (this.#learned + this.#pending.length < horizon) yield WAIT;
       for (; this.#learned < horizon; this.#learned++) this.#search.learn(...this.#pending.shift()!);
-      yield { spec: this.#search.next(firstSeed + index), coverage: true };
+      const spec = this.#search.next(firstSeed + index);
+      yield { ...positionedJob(spec, preceding.length + index, total), coverage: true };
     }
   }
 }

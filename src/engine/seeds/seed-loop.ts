@@ -17,8 +17,9 @@ import { checkForSeed } from '../learning.ts';
 import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
-import { type Recording, type RecordingRequest, recordedRun, storeFailure } from '../recorded-run.ts';
+import { type Recording, type RecordingRequest, storeFailure } from '../recorded-run.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
+import { runRecorded } from './recorded-seed.ts';
 import {
   type FailureOptions,
   type Provisional,
@@ -153,9 +154,7 @@ async function runHere(
       await checkForSeed(spec, context);
       return await runWatched(job, { catalog, signal, onProvisional });
     }
-    const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
-    const { seed, ...run } = await recordedRun({ ...subject, ...recording, position }, context);
-    return { result: seed, run };
+    return await runRecorded(spec, { ...recording, position }, context);
   } catch (error) {
     return seedError(error, spec, catalog);
   }
@@ -266,6 +265,11 @@ export function* seedRange(
 ): Generator<SeedJob> {
   for (let i = 0; i < count; i++) {
     const spec = opening[i] ?? { ...first, seed: first.seed + i };
-    yield count === 1 || count === Infinity ? { spec } : { spec, position: { number: i + 1, count } };
+    yield positionedJob(spec, i, count);
   }
+}
+
+/** The progress line of a recorded run shows its position among a known number of seeds. */
+export function positionedJob(spec: SeedSpec, index: number, count: number): SeedJob {
+  return count === 1 || count === Infinity ? { spec } : { spec, position: { number: index + 1, count } };
 }

@@ -87,6 +87,15 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   );
 }
 
+export function mayExtendRecovery(spec: SeedSpec): boolean {
+  return 'input' in spec ? spec.open !== 'default' && isRecoveryOpen(spec.input) : spec.isRecoveryOpen === true;
+}
+
+/** The user can do nothing about a line of a recipe's schedule that began late or had no effect. */
+export function warnsOfOwnSchedule(spec: SeedSpec): boolean {
+  return !('input' in spec) || spec.open === 'default' || spec.input.schedule !== undefined;
+}
+
 /** What counts for a seed that has not passed, if it is stopped before its verdict is confirmed. */
 export interface Provisional {
   readonly result: SeedResult;
@@ -114,8 +123,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
   const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
   const request = { scenario, ...plan, catalog, signal, ...(recorder && { recorder }), recordTrace };
-  const mayExtend = 'input' in spec ? isSampled && isRecoveryOpen(spec.input) : spec.isRecoveryOpen;
-  const longer = mayExtend ? await longerRecoveries(scenario, catalog) : [];
+  const longer = mayExtendRecovery(spec) ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
   const longest = { ...whole, ...longer.at(-1) };
   const announce = (result: SeedResult): void => options.onProvisional?.({ result: { ...result, seed } });
@@ -165,8 +173,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   }
   const last = { ...request, scenario: outcome.scenario };
   if (outcome.valid !== false) {
-    // The user can do nothing about a line of a recipe's schedule that began late or had no effect.
-    const warnsOfSchedule = !isSampled || spec.input.schedule !== undefined;
+    const warnsOfSchedule = warnsOfOwnSchedule(spec);
     const result = await checked(outcome, { ...last, signal: withinBudget }, { warnsOfSchedule });
     const slow = outcome.slowestRecovery ?? excused;
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };

@@ -11,6 +11,8 @@ import { lastHealMs } from '../../core/faults/fault-record.ts';
 import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, lastRecovery, type RecoveryPeriod, type Scenario } from '../../core/scenario.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
+import { checkersOf } from '../../run/checkers.ts';
+import { waitsForData } from '../../run/recovery-extension.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
@@ -30,6 +32,8 @@ const BACKOFF_RECOVERIES = [
 ] as const;
 /** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
 const FIRST_STEP_S = 20;
+/** Real time is expensive, so a real run is checked more often. */
+const REAL_STEPS_S = [FIRST_STEP_S, 40, 70];
 /** Keeps a long recovery period cheap. */
 const LONG_RECOVERY_RATE_MAX = 5;
 const SHORT_RECOVERY_RATE_MAX = 25;
@@ -55,8 +59,7 @@ async function isShortSeed({ pace, nemeses }: Scenario, catalog: Catalog): Promi
 
 async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<number> {
   const { plugin: target } = await catalog.target(scenario.target);
-  const { plugin: deployment } = await catalog.find('deployment', scenario.on);
-  if (!deployment.deterministic || scenario.nemeses.length === 0) return 0;
+  if (scenario.nemeses.length === 0) return 0;
   // The schedule of a recipe or a failover seed has outages that outlast sessions and leases.
   if (scenario.schedule !== undefined) return SILENT_RECOVERY_S;
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
@@ -67,10 +70,20 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 
-/** Shortens the recovery period of a server, and lowers its load if the period may have to be extended. */
+/**
+ * Whether a system that responds again has recovered. If a checker also waits for data, such as the effect
+ * of a job, an early end could cause an anomaly, and a real run cannot be replayed to rule that out.
+ */
+async function needsOnlyResponses(scenario: Scenario, catalog: Catalog): Promise<boolean> {
+  return scenario.nemeses.length > 0 && !(await checkersOf(scenario, catalog)).some(waitsForData);
+}
+
+/** Shortens the recovery period where possible, and lowers its load if the period may have to be extended. */
 export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): Promise<Scenario> {
+  if (!isSimulated(scenario))
+    return (await needsOnlyResponses(scenario, catalog)) ? { ...scenario, shortRecovery: true } : scenario;
   const { plugin: target } = await catalog.target(scenario.target);
-  const isShort = isServer(target) && isSimulated(scenario) && scenario.nemeses.length > 0;
+  const isShort = isServer(target) && scenario.nemeses.length > 0;
   const mayBeLong = (await longRecoveryS(scenario, catalog)) > scenario.recoveryS;
   const rateMax = mayBeLong ? LONG_RECOVERY_RATE_MAX : isShort ? SHORT_RECOVERY_RATE_MAX : Infinity;
   return {
@@ -85,14 +98,14 @@ export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Pr
   const longestS = await longRecoveryS(scenario, catalog);
   // At this rate, the longest period costs too little more than the first step for both to pay.
   if (
-    longestS === SILENT_RECOVERY_S &&
+    isSimulated(scenario) && longestS === SILENT_RECOVERY_S &&
     longestS > scenario.recoveryS &&
     (await isShortSeed(scenario, catalog))
   ) {
     const recoveryRate = Math.min(scenario.recoveryRate ?? scenario.rate, SHORT_SEED_RECOVERY_RATE);
     return [{ recoveryS: longestS, recoveryRate }];
   }
-  return [FIRST_STEP_S, longestS]
+  return [...(isSimulated(scenario) ? [FIRST_STEP_S] : REAL_STEPS_S), longestS]
     .filter((recoveryS) => recoveryS > scenario.recoveryS && recoveryS <= longestS)
     .map((recoveryS) => ({ ...lastRecovery(scenario), recoveryS }));
 }

@@ -26,6 +26,8 @@ export interface AdaptiveFaultsOptions {
   readonly triggers: TriggerSource | undefined;
   /** The nemesis interval: about how long the system needs to fail over. */
   readonly intervalNs: number;
+  /** Real time passes between a cue and the next poll. */
+  readonly isRealTime?: boolean;
 }
 
 /** Drawn once for a run, because some bugs need the same step several times in a row. */
@@ -55,6 +57,7 @@ const FAVORITE_RATIO = 0.6;
 const OWN_RATIO = 0.15;
 /** The share of the outages at whose instant the victim's clock jumps, or its disk slows down. */
 const DISTORTED_RATIO = 0.4;
+const CUE_LATE_NS_MAX = 20e6;
 
 /** Such a fault is no step by itself: nothing would wait for it. */
 function isAccompaniment(nemesis: Nemesis): boolean {
@@ -79,7 +82,9 @@ class AdaptiveFaults extends Combinator {
     const activity = this.#options.activity.refresh();
     const cue = this.#latestCue(context);
     if (cue?.timeNs === context.timeNs) return context.timeNs + DELAY_NS;
-    if (cue?.timeNs === context.timeNs - DELAY_NS && cue.timeNs > activity.faultNs)
+    const lateNs = context.timeNs - DELAY_NS - (cue?.timeNs ?? -Infinity);
+    const isFresh = this.#options.isRealTime ? lateNs <= CUE_LATE_NS_MAX : lateNs === 0;
+    if (cue !== null && isFresh && cue.timeNs > activity.faultNs)
       return this.#start(cue, context);
     const atNs = dueNs(this.#state.wait, activity, context.cluster);
     return atNs > context.timeNs ? atNs : this.#start(null, context);

@@ -8,9 +8,9 @@ import { unknownName } from '../../core/nearest.ts';
 import type { QuietWindows, Scenario } from '../../core/scenario.ts';
 import type { Settings } from '../../core/setting.ts';
 import type { Deployment } from '../../deployments/deployment.ts';
-import { isServer, type LoadedTarget } from '../../target/kinds.ts';
+import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
-import { capabilitiesOf, type TargetDeployment } from '../capabilities.ts';
+import { capabilitiesOf, sampledCapabilities, type TargetDeployment } from '../capabilities.ts';
 import { roundCount, roundsPerRotation } from '../rounds.ts';
 import { nemesisFor } from '../scheduled-faults.ts';
 import { tooFewNodes } from './cluster-size.ts';
@@ -156,8 +156,7 @@ function optInHint(group: string, all: readonly Nemesis[], setting: TargetDeploy
 export async function supportedNemeses(
   setting: Pick<FaultSetting, 'catalog' | 'target' | 'deployment'>,
 ): Promise<Nemesis[]> {
-  const optIn = isServer(setting.target) ? (setting.deployment.optInCapabilities ?? []) : [];
-  const capabilities = capabilitiesOf(setting).filter((each) => !optIn.includes(each));
+  const capabilities = sampledCapabilities(setting);
   const all = await setting.catalog.all('nemesis');
   return all.filter(({ needs, isOptIn }) => !isOptIn && needs.every((need) => capabilities.includes(need)));
 }

@@ -1,0 +1,50 @@
+/**
+ * What differs for a search on a real deployment. The deployment lacks some faults, and its costs are the
+ * reverse of the simulator's: operations are cheap, whereas waiting and starting the nodes are expensive.
+ */
+import type { Catalog } from '../../catalog.ts';
+import type { Capability } from '../../core/cluster.ts';
+import { sampledCapabilities } from '../../run/capabilities.ts';
+import { defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
+import type { Load, Recipe } from './recipe.ts';
+
+export interface RealDeployment {
+  /** The faults that a soak may inject into this target without being asked to. */
+  readonly capabilities: readonly Capability[];
+}
+
+/** The assumed time for the start, the recovery and the checks, until a recipe's seeds have been timed. */
+const OVERHEAD_S = 15;
+/** A shorter seed would be mostly overhead, and might end before a killed node has restarted. */
+const TIME_LIMIT_S_MIN = 10;
+/** No invariant sees the state of a real node, so it takes more operations to expose a bug. */
+const RAISED_RATE = { factor: 5, max: 200 } as const;
+
+/** Undefined in the simulator. */
+export async function realDeployment(
+  input: ScenarioInput,
+  catalog: Catalog,
+): Promise<RealDeployment | undefined> {
+  const { plugin: target } = await catalog.target(input.target);
+  const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultDeploymentOf(target));
+  if (deployment.deterministic) return undefined;
+  return { capabilities: sampledCapabilities({ target, deployment, workload: input.workload }) };
+}
+
+/** What the recipe needs and the deployment lacks. The user's nemeses replace those of the recipe. */
+export function unmetNeeds({ needs = [] }: Recipe, input: ScenarioInput, real: RealDeployment): string[] {
+  return needs.filter(
+    (need) => need === 'simulator' || (input.nemeses === undefined && !real.capabilities.includes(need)),
+  );
+}
+
+/** The wall time of the recipe's first seed. */
+export function expectedSeedS({ loads: [first], hasExactLoad }: Recipe): number {
+  return OVERHEAD_S + Math.max(first?.timeLimitS ?? 0, hasExactLoad ? 0 : TIME_LIMIT_S_MIN);
+}
+
+/** The rates of the recipes for servers are low on purpose, so that some clients stay free during a delay. */
+export function realTimeLoad(load: Load, isServer: boolean): Load {
+  const raised = isServer ? 0 : Math.min(RAISED_RATE.factor * load.rate, RAISED_RATE.max);
+  return { ...load, rate: Math.max(load.rate, raised), timeLimitS: Math.max(load.timeLimitS, TIME_LIMIT_S_MIN) };
+}

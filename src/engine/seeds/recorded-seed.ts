@@ -1,0 +1,38 @@
+/**
+ * Runs one seed with a run directory. A sampled seed on a real deployment gets the same longer recovery
+ * periods as a simulated one (see `slow-recovery.ts`), but a second real run is no replay of the first.
+ */
+import { withWholeRecovery } from '../../core/scenario.ts';
+import { reasoned } from '../../core/verdict/reason.ts';
+import type { RecordedRun, SeedResult } from '../../views/seed.ts';
+import type { Context, Position } from '../context.ts';
+import { type Recording, recordedRun } from '../recorded-run.ts';
+import { mayExtendRecovery, type SeedSpec, scenarioOf, warnsOfOwnSchedule } from './seed.ts';
+import { longerRecoveries } from './slow-recovery.ts';
+
+export async function runRecorded(
+  spec: SeedSpec,
+  options: Recording & { readonly position: Position | undefined },
+  context: Context,
+): Promise<{ readonly result: SeedResult; readonly run: RecordedRun }> {
+  const { catalog, observer, signal } = context;
+  const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
+  const longer = mayExtendRecovery(spec) ? await longerRecoveries(subject.scenario, catalog) : [];
+  const request = { ...subject, ...options, warnsOfSchedule: warnsOfOwnSchedule(spec) };
+  const { seed, isCurable, ...run } = await recordedRun({ ...request, longerRecoveries: longer }, context);
+  const longest = longer.at(-1);
+  if (!isCurable || longest === undefined || seed.scenario.recoveryS >= longest.recoveryS)
+    return { result: seed, run };
+
+  // The run could not continue, as after a drain, so only another one can wait longer.
+  const period = `a recovery period of ${longest.recoveryS} s`;
+  if (!signal.aborted) {
+    observer.note(`faultline: seed ${seed.seed} runs again with ${period}, which may cure its anomaly`);
+    const scenario = { ...withWholeRecovery(subject.scenario), ...longest };
+    const { seed: result, ...again } = await recordedRun({ ...request, scenario }, context);
+    if (result.valid === false) return { result, run: again };
+  }
+  // The second run may have passed by chance, so the seed is not valid either.
+  const message = `no run with ${period} confirmed this result: ${seed.reasons[0]}`;
+  return { result: { ...seed, ...reasoned([{ code: 'unconfirmed', message }]), anomalies: [] }, run };
+}
