@@ -479,7 +479,7 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
-  /** What each simulated server has been seen to do. */
+  /** What each server has been seen to do. A real cluster looks during `health`. */
   nodeFacts?(): readonly NodeFacts[] | undefined;
   /** The calls with which simulated servers have changed their files under load. */
   readonly fileCalls?: FileCallCounts;

@@ -3,7 +3,7 @@ import type { NodeId } from './node.ts';
 
 export interface NodeFacts {
   readonly id: NodeId;
-  /** The executables and Node scripts that have opened a port on the node. */
+  /** The executables and Node scripts that have opened a port; in a real run, its image or role. */
   readonly programs: readonly string[];
   /** The nodes to which it has opened a connection or sent a datagram. */
   readonly callees: readonly NodeId[];

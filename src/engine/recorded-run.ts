@@ -7,11 +7,12 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { resourcesYaml } from '../catalog/resources-yaml.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
-import type { Plan } from '../core/plan.ts';
 import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
+import type { Plan } from '../core/plan.ts';
 import { type RecoveryPeriod, type Scenario, withWholeRecovery } from '../core/scenario.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import { assemble } from '../run/assemble.ts';
+import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { run } from '../run.ts';
 import { FILES, latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
@@ -27,7 +28,6 @@ import { RunRecorder } from './run-recorder.ts';
 import { resultOf } from './run-result.ts';
 import { seedResultOf } from './seeds/seed.ts';
 import { recoveryBeyondPeriod } from './seeds/slow-recovery.ts';
-import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 
 /** How runs are stored. */
 export interface Recording {

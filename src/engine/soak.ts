@@ -85,7 +85,9 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const [nextSeed, seedsLeft] = [firstSeed + opening.length, seeds - opening.length];
   const budget = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context);
   const real = await realDeployment(input, catalog);
-  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, nextSeed, seedsLeft, real && { ...real, budget })) : null;
+  const search = isGuided
+    ? new OrderedSearch(new SeedSearch(input, target, nextSeed, seedsLeft, real && { ...real, budget }))
+    : null;
   const deadline = budget?.signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs =

@@ -22,15 +22,17 @@ import type { History } from '../core/history/history.ts';
 import { type Plan, type PlannedLoad, planGenerator } from '../core/plan.ts';
 import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { settingsInForce } from '../core/setting.ts';
+import { TEST_COMMANDS } from '../core/test-command.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
-import type { Activity } from './adaptive/activity.ts';
+import { Activity } from './adaptive/activity.ts';
 import { adaptiveFaults } from './adaptive/faults.ts';
 import { isDistortion } from './adaptive/kinds.ts';
 import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { briefFaults } from './brief-faults.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
+import { withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
 import { optionsFor, parametersOf } from './resolve/fault-parameters.ts';
 import { selectorsAmong } from './resolve/node-targets.ts';
@@ -82,17 +84,19 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): Gen
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
   const isRealTime = parts.deployment.deterministic !== true;
+  // A pace limits outages by itself. A test command may run for long, which is no outage.
+  const limitsOutages = isRealTime && activity === undefined && workload.name !== TEST_COMMANDS;
+  const service = limitsOutages
+    ? new Activity(history, scenario.clientNodes ?? parts.nodes, scenario.concurrency)
+    : undefined;
   const faults = (startNs: number) =>
-    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime }, startNs));
+    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs));
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions()), { ...live, periods }),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
-    waitsForHeals:
-isRealTime ||
-      traitsOf(target).isExternal ||
-      scenario.schedule !== undefined,
+    waitsForHeals: isRealTime || traitsOf(target).isExternal || scenario.schedule !== undefined,
     short: recoveryS > 0 ? live.shortRecovery : undefined,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
@@ -152,6 +156,8 @@ function paced(
 interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers' | 'activity'> {
   readonly optionsOf: OptionsOf;
   readonly isRealTime?: boolean;
+  /** Set if several nemeses together must not keep the system down. */
+  readonly service?: Activity | undefined;
 }
 
 function regularFaults(scenario: Scenario, injection: Injection, startNs: number): GeneratorLike {
@@ -188,7 +194,7 @@ function triggerableOf(nemeses: readonly Nemesis[], optionsOf: Injection['option
 function faultsOfRound(
   { beginNs, endNs, nemeses }: Round,
   intervalMs: number,
-  { triggers, activity, optionsOf, isRealTime = false }: Injection,
+  { triggers, activity, optionsOf, isRealTime = false, service }: Injection,
 ): GeneratorLike {
   const intervalNs = Math.min(intervalMs * 1e6, (endNs - beginNs) / 4);
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
@@ -199,11 +205,24 @@ function faultsOfRound(
       (!adaptive.includes(each) || isDistortion(each)) && !(areReplaced && triggerable.includes(each)),
   );
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
-  const faults = regular.map((each, i) => {
-    const firstNs = beginNs + Math.round(intervalNs * (1 + i / nemeses.length));
-    const slowed = activity !== undefined && { intervalMs: ADAPTIVE_SLOWDOWN * intervalMs };
-    return between({ beginNs: firstNs, endNs }, each.generator({ ...optionsOf(each), ...slowed }));
-  });
+  const faultsFrom = (fromNs: number): GeneratorLike[] =>
+    regular.map((each, i) => {
+      const firstNs = fromNs + Math.round(intervalNs * (1 + i / nemeses.length));
+      const slowed = activity !== undefined && { intervalMs: ADAPTIVE_SLOWDOWN * intervalMs };
+      return between({ beginNs: firstNs, endNs }, each.generator({ ...optionsOf(each), ...slowed }));
+    });
+  const faults =
+    service === undefined || regular.length < 2
+      ? faultsFrom(beginNs)
+      : [
+          withOutageLimit({
+            round: { beginNs, endNs },
+            intervalNs,
+            unservedSinceNs: () => service.refresh().unservedSinceNs,
+            faultsFrom: (fromNs) => any(...faultsFrom(Math.round(fromNs))),
+            healing: () => healing({ nemeses, optionsOf }),
+          }),
+        ];
   const aimed =
     activity !== undefined
       ? adaptiveFaults({
@@ -212,7 +231,7 @@ function faultsOfRound(
           optionsOf,
           triggers,
           intervalNs: Math.round(intervalNs),
-isRealTime,
+          isRealTime,
         })
       : triggers === undefined
         ? null

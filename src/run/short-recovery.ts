@@ -133,6 +133,8 @@ export class ShortRecovery {
   }
 
   #nextInRealTime(nowNs: number): 'load' | 'end' {
+    // A generator is polled repeatedly, and must not resume once it has ended.
+    if (this.endedAtNs !== undefined) return 'end';
     const sinceNs = nowNs - STEADY_NS;
     if (this.#isPauseWhole || !this.hasRecovered || this.#recoveredNs > sinceNs) return 'load';
     if ([...this.#invokedNs.values()].some((invokedNs) => invokedNs < sinceNs)) return 'load';

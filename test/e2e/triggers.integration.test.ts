@@ -216,7 +216,6 @@ it.each([
   ['test raft --branch 5:1,2:2', /ascending order/],
   ['test raft --recovery-rate 0', /--recovery-rate must be/],
   ['soak raft --search smart', /search "smart".*guided/s],
-  ['soak raft --search guided --on local', /--search guided works only in the simulator/],
 ])('rejects %s', async (words, message) => {
   const { exitCode, stderr } = await new InProcessUser().run(words);
   expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });

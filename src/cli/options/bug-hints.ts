@@ -4,11 +4,11 @@
  * few seeds, so its soak stays guided, within those of the options that it can follow.
  */
 import type { Catalog } from '../../catalog.ts';
+import type { Capability } from '../../core/cluster.ts';
 import type { Search } from '../../engine/soak.ts';
 import { capabilitiesOf } from '../../run/capabilities.ts';
-import type { Capability } from '../../core/cluster.ts';
-import type { Bug } from '../../target/target.ts';
 import { defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
+import type { Bug } from '../../target/target.ts';
 import { Options } from './option.ts';
 import { scenarioInput } from './scenario-options.ts';
 
@@ -29,13 +29,18 @@ export async function soakInput(
   const budget = seeds ?? plugin.seeds ?? SEEDS;
   if (search === 'guided' || (search === undefined && plugin.soak === undefined))
     return { input, seeds: seeds ?? Math.max(budget, SEEDS), search };
-  const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultDeploymentOf(found.plugin));
+  const { plugin: deployment } = await catalog.find(
+    'deployment',
+    input.on ?? defaultDeploymentOf(found.plugin),
+  );
   const declared = plugin.soak ?? {};
   const { usable, omitted } = deployment.deterministic
     ? { usable: declared, omitted: [] }
     : await realHints(declared, capabilitiesOf({ target: found.plugin, deployment }), catalog);
   if (omitted.length > 0 && input.nemeses === undefined)
-    onNote(`the soak leaves out ${omitted.join(' and ')} of the bug ${bug}, which ${deployment.name} cannot do`);
+    onNote(
+      `the soak leaves out ${omitted.join(' and ')} of the bug ${bug}, which ${deployment.name} cannot do`,
+    );
   const hints = Object.entries(usable).map(
     ([name, value]) => [name, { text: String(value), where: `${name} of bug ${bug}` }] as const,
   );

@@ -8,7 +8,7 @@ import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
-import { AgentNetwork } from '../linux/agent-net.ts';
+import { AgentNetwork, observedCallees } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { Egress } from '../project/egress.ts';
 import { PublishedPorts } from '../project/published-ports.ts';
@@ -236,6 +236,10 @@ export class ComposeBackend implements NodeBackend {
     const { ownLimits } = this.#serviceFaults;
     if (needs.includes('process.pause') || needs.includes('disk.power-failure') || ownLimits !== undefined)
       this.#endPauseLease = holdPauseLease(this.#project.run, ownLimits);
+  }
+
+  callees(): Promise<Map<NodeId, NodeId[]>> {
+    return observedCallees([...this.#agents].map(([id, agent]) => ({ id, agent })));
   }
 
   async #filterEgress(pods: readonly NodeId[]): Promise<void> {

@@ -106,6 +106,10 @@ export class ServiceNode implements ManagedNode {
     return { id, state: this.#state, role: 'unknown', ...(isSpared && { isSpared: true }) };
   }
 
+  get image(): string {
+    return this.#options.info.Image;
+  }
+
   /** Compose restarts it in order, but the engine applies a restart policy regardless of dependencies. */
   get after(): readonly NodeId[] {
     return this.#restartsAfter(KILLED) ? [] : this.#options.awaited;

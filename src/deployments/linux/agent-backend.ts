@@ -14,7 +14,7 @@ import { entryPointOf } from '../deploys/installation.ts';
 import { DEPLOY_CAPABILITIES, SERVER_DEPLOY_CAPABILITIES } from '../deploys/stops.ts';
 import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
-import { AgentNetwork } from './agent-net.ts';
+import { AgentNetwork, observedCallees } from './agent-net.ts';
 import { AgentNode } from './agent-node.ts';
 import { agentResourceFaults } from './agent-resources.ts';
 import type { BackendSpec, NodeBackend } from './backend.ts';
@@ -129,6 +129,10 @@ export class AgentBackend implements NodeBackend {
 
   get programHosts(): ReadonlyMap<NodeId, string> | undefined {
     return this.#machines.programHosts;
+  }
+
+  callees(): Promise<Map<NodeId, NodeId[]>> {
+    return observedCallees([...this.nodes.values()]);
   }
 
   async syncDisks(): Promise<void> {

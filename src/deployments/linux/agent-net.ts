@@ -13,6 +13,7 @@ import {
 import { type ShapeCounts, shapeEffect, sumOfCounts } from '../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { AgentClient } from './agent-client.ts';
+import { calleesByNode } from './network/observed-calls.ts';
 import { type Connection, type Flow, keyOf, type NetworkCalls, reversed } from './network/protocol.ts';
 
 /** A network namespace or a machine, with its agent. */
@@ -29,6 +30,14 @@ export interface AgentNetworkOptions {
   readonly hostOf?: ReadonlyMap<NodeId, NodeId>;
   /** Every injection passes through it. Resolves to null if it has suppressed the fault. */
   readonly inject?: <T>(act: () => Promise<T>) => Promise<T | null>;
+}
+
+/** The hosts to which each host has, or has lately had, a connection. */
+export async function observedCallees(hosts: readonly NetworkHost[]): Promise<Map<NodeId, NodeId[]>> {
+  const tables = hosts.map(
+    async ({ id, agent }) => [id, await agent.call('peerSockets', undefined)] as const,
+  );
+  return calleesByNode(new Map(await Promise.all(tables)));
 }
 
 /** The counts of what has ended are retained until a nemesis asks for them, so `lift` loses no proof. */

@@ -20,6 +20,8 @@ import type { ExistingTests } from '../server/existing-tests.ts';
 export interface ManagedNode {
   readonly id: NodeId;
   readonly view: NodeView;
+  /** The id of its container image, if the user has chosen that. */
+  readonly image?: string;
   /** Where clients reach it, while it is up. */
   readonly address: Address | undefined;
   readonly pid: number | null;
@@ -114,6 +116,8 @@ export interface NodeBackend {
   throwIfFailed?(): Promise<void>;
   /** All faults except process faults, which are the same on every backend. */
   readonly faults: Omit<Faults, 'process'>;
+  /** The nodes that each node has called. Set if each has a network namespace or a machine of its own. */
+  callees?(): Promise<ReadonlyMap<NodeId, readonly NodeId[]>>;
   /** Makes the nodes' files durable. Set if the backend has faults that lose unsynced writes. */
   syncDisks?(): Promise<void>;
   /** Heals all faults of the backend. */

@@ -13,13 +13,14 @@ import type { ClusterView, NodeView } from '../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeFacts } from '../../core/node-facts.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { TimeSpan } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
 import { isServer } from '../../target/kinds.ts';
-import { clientNodesOf } from '../../target/server-target.ts';
+import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
 import type { ClientFactory } from '../../target/target.ts';
 import { type ClusterSpec, syncsFirstStart } from '../deployment.ts';
 import { realClientActivity, untilClientsIdle } from '../deploys/idle-clients.ts';
@@ -43,6 +44,7 @@ import { CpuMeter } from './cpu-meter.ts';
 import { CpuWatch } from './cpu-watch.ts';
 import { reportsRefusedWrite, watchedForLateExits } from './late-exits.ts';
 import { loadableModules } from './modules.ts';
+import { realNodeFacts } from './node-facts.ts';
 import { NodeProcessFaults } from './process-faults.ts';
 import { watchProcesses } from './process-watch.ts';
 import { ServerAccess } from './server/access.ts';
@@ -70,6 +72,7 @@ export class RealCluster implements Cluster {
   readonly #state: RunState;
   readonly #signal: AbortSignal | undefined;
   #closed: Promise<void> | null = null;
+  #nodeFacts: readonly NodeFacts[] | undefined;
   #cpuWatch: CpuWatch | undefined;
   #endWatch: (() => void) | undefined;
 
@@ -229,8 +232,20 @@ export class RealCluster implements Cluster {
     return this.#state.supervisor?.awaitedNodes ?? [];
   }
 
+  nodeFacts(): readonly NodeFacts[] | undefined {
+    return this.#nodeFacts;
+  }
+
+  async #observeNodes(): Promise<void> {
+    const { target, settings } = this.#clientHost.spec;
+    const layout = layoutOf(target, this.nodes.length, settings);
+    this.#nodeFacts = await realNodeFacts(this.#backend, this.view.nodes, layout);
+  }
+
   async health(): Promise<readonly NodeHealth[]> {
     const { supervisor } = this.#state;
+    // The facts only guide later seeds, so an agent that fails now must not cost this run its verdict.
+    if (this.#servers !== null) await this.#unlessInterrupted(() => this.#observeNodes().catch(() => {}));
     if (supervisor !== undefined)
       return (await this.#unlessInterrupted(() => supervisor.health())) ?? Promise.reject(interruptedError());
     return this.view.nodes.map(({ id, state }) => ({

@@ -46,5 +46,9 @@ export function expectedSeedS({ loads: [first], hasExactLoad }: Recipe): number 
 /** The rates of the recipes for servers are low on purpose, so that some clients stay free during a delay. */
 export function realTimeLoad(load: Load, isServer: boolean): Load {
   const raised = isServer ? 0 : Math.min(RAISED_RATE.factor * load.rate, RAISED_RATE.max);
-  return { ...load, rate: Math.max(load.rate, raised), timeLimitS: Math.max(load.timeLimitS, TIME_LIMIT_S_MIN) };
+  return {
+    ...load,
+    rate: Math.max(load.rate, raised),
+    timeLimitS: Math.max(load.timeLimitS, TIME_LIMIT_S_MIN),
+  };
 }

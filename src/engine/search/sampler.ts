@@ -4,7 +4,7 @@ import type { Catalog } from '../../catalog.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { ANY_TRIGGER } from '../../core/faults/trigger.ts';
 import { KeyedRandom } from '../../core/random.ts';
-import { type Scenario } from '../../core/scenario.ts';
+import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve/resolve-faults.ts';

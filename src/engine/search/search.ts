@@ -68,7 +68,13 @@ export class Search {
   #hasValidBurst = false;
 
   /** `seedCount` is the number of seeds that are planned. */
-  constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number, seedCount = Infinity, real?: RealSearch) {
+  constructor(
+    input: ScenarioInput,
+    target: LoadedTarget,
+    firstSeed: number,
+    seedCount = Infinity,
+    real?: RealSearch,
+  ) {
     const workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
     this.#input = input;
     this.#target = target;
@@ -97,7 +103,11 @@ export class Search {
     const omitted = [...applicableRecipes(this.#input, this.#target, this.#facts()).keys()]
       .map((recipe) => ({ name: recipe.name, needs: this.#unmetNeeds(recipe) }))
       .filter(({ needs }) => needs.length > 0);
-    return { recipes, ...(omitted.length > 0 && { omitted }), ...(this.#observed && { topology: this.#observed }) };
+    return {
+      recipes,
+      ...(omitted.length > 0 && { omitted }),
+      ...(this.#observed && { topology: this.#observed }),
+    };
   }
 
   /** The next seed, in the light of all that `learn` has been given. */

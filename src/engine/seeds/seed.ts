@@ -88,7 +88,9 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
 }
 
 export function mayExtendRecovery(spec: SeedSpec): boolean {
-  return 'input' in spec ? spec.open !== 'default' && isRecoveryOpen(spec.input) : spec.isRecoveryOpen === true;
+  return 'input' in spec
+    ? spec.open !== 'default' && isRecoveryOpen(spec.input)
+    : spec.isRecoveryOpen === true;
 }
 
 /** The user can do nothing about a line of a recipe's schedule that began late or had no effect. */

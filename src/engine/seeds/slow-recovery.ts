@@ -12,8 +12,8 @@ import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, lastRecovery, type RecoveryPeriod, type Scenario } from '../../core/scenario.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
 import { checkersOf } from '../../run/checkers.ts';
-import { waitsForData } from '../../run/recovery-extension.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
+import { waitsForData } from '../../run/recovery-extension.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
@@ -98,7 +98,8 @@ export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Pr
   const longestS = await longRecoveryS(scenario, catalog);
   // At this rate, the longest period costs too little more than the first step for both to pay.
   if (
-    isSimulated(scenario) && longestS === SILENT_RECOVERY_S &&
+    isSimulated(scenario) &&
+    longestS === SILENT_RECOVERY_S &&
     longestS > scenario.recoveryS &&
     (await isShortSeed(scenario, catalog))
   ) {

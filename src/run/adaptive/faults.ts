@@ -84,8 +84,7 @@ class AdaptiveFaults extends Combinator {
     if (cue?.timeNs === context.timeNs) return context.timeNs + DELAY_NS;
     const lateNs = context.timeNs - DELAY_NS - (cue?.timeNs ?? -Infinity);
     const isFresh = this.#options.isRealTime ? lateNs <= CUE_LATE_NS_MAX : lateNs === 0;
-    if (cue !== null && isFresh && cue.timeNs > activity.faultNs)
-      return this.#start(cue, context);
+    if (cue !== null && isFresh && cue.timeNs > activity.faultNs) return this.#start(cue, context);
     const atNs = dueNs(this.#state.wait, activity, context.cluster);
     return atNs > context.timeNs ? atNs : this.#start(null, context);
   }

@@ -16,8 +16,3 @@ it.each([
   const scenario = await resolveScenario({ target: 'redis', on: 'sim', nemeses: ['kill'], ...input });
   expect(scenario.recoveryRate).toBe(recoveryRate);
 });
-
-it('a real deployment rejects --short-recovery', async () => {
-  const input = { target: 'raft', on: 'local', shortRecovery: true };
-  await expect(resolveScenario(input)).rejects.toThrow('--short-recovery works only in the simulator');
-});

@@ -6,9 +6,11 @@ import { Blackout } from './blackout.ts';
 import { ConnectionFilter } from './connection-filter.ts';
 import { DnsFilter } from './dns-filter.ts';
 import { Firewall } from './firewall.ts';
+import { peerSockets } from './observed-calls.ts';
 import { PacketShaper } from './packet-shaper.ts';
 import type { NetworkCalls, NetworkSetup, Peers } from './protocol.ts';
 import { RuleSet } from './rule-set.ts';
+import { readSockets } from './sockets.ts';
 import { Traffic } from './traffic.ts';
 
 /** Nothing is created for a fault that the run does not inject. */
@@ -67,6 +69,10 @@ export class NodeNetwork {
     });
   }
 
+  get peers(): Peers {
+    return this.#traffic.peers;
+  }
+
   /** Resolves to false on a machine without iptables, where a power failure closes connections. */
   powerOff(): Promise<boolean> {
     return this.inTurn(() => this.#blackout.begin()).then(
@@ -102,6 +108,7 @@ export function networkHandlers(network: () => NodeNetwork): Handlers<NetworkCal
     shape: (request) => query(({ shaper }) => shaper.shape(request)),
     unshape: () => query(({ shaper }) => shaper.unshape()),
     connections: (flows) => query(({ connections }) => connections.connections(flows)),
+    peerSockets: async () => peerSockets(await readSockets(), network().peers),
     reset: (all) => query(({ connections }) => connections.reset(all)),
     resetResponses: (flows) => change(({ connections }) => connections.resetResponses(flows)),
     stopResets: () => query(({ connections }) => connections.stopResets()),

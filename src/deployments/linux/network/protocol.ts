@@ -56,6 +56,15 @@ export interface PeerConnection extends Connection {
   readonly peer: NodeId;
 }
 
+/** A summary of a node's TCP sockets, in any state. */
+export interface PeerSockets {
+  readonly listeningPorts: readonly number[];
+  /** The peers whose connections the node has accepted. */
+  readonly callers: readonly NodeId[];
+  /** The remote ports of its other connections, by peer. */
+  readonly remotePorts: Readonly<Record<NodeId, readonly number[]>>;
+}
+
 export interface ShapeRequest {
   readonly flows: readonly Flow[];
   readonly shape: LinkShape;
@@ -77,6 +86,7 @@ export interface NetworkCalls {
   unshape(): ShapeCounts;
   /** The established connections of these flows, in either direction. */
   connections(flows: readonly Flow[]): readonly PeerConnection[];
+  peerSockets(): PeerSockets;
   /** Returns those that were reset. The others had ended. */
   reset(connections: readonly Connection[]): readonly Connection[];
   resetResponses(flows: readonly Flow[]): null;

@@ -1,0 +1,185 @@
+/** Soaks on real deployments. Where seeds run, the simulator poses as `docker`, so no real time passes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { soakInput } from '../../src/cli/options/bug-hints.ts';
+import { Options } from '../../src/cli/options/option.ts';
+import { quietContext } from '../../src/engine/context.ts';
+import { recheck } from '../../src/engine/recheck.ts';
+import { realDeployment, unmetNeeds } from '../../src/engine/search/real-deployment.ts';
+import { RECIPES } from '../../src/engine/search/recipes.ts';
+import { recipeName, Search } from '../../src/engine/search/search.ts';
+import { scenarioOf } from '../../src/engine/seeds/seed.ts';
+import { soak } from '../../src/engine/soak.ts';
+import { assemble } from '../../src/run/assemble.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
+import { readRun } from '../../src/store/stored-run.ts';
+import { searchLines } from '../../src/text/search.ts';
+
+/** Each deployment keeps its capabilities. `alter` may change each cluster. */
+function posingCatalog(alter = (_cluster) => {}) {
+  const catalog = new Catalog();
+  const find = catalog.find.bind(catalog);
+  const start = async (spec) => {
+    const cluster = await (await find('deployment', 'sim')).plugin.start(spec);
+    Object.defineProperty(cluster, 'trace', { value: undefined });
+    alter(cluster);
+    return cluster;
+  };
+  const available = () => ({ available: true });
+  catalog.find = async (kind, name) => {
+    const found = await find(kind, name);
+    if (kind !== 'deployment') return found;
+    return { ...found, plugin: { ...found.plugin, start, available, whyNotServer: undefined } };
+  };
+  return catalog;
+}
+
+/** `reply` may answer a request in place of the system. */
+const intercepted = (reply) => (cluster) => {
+  const open = cluster.client.bind(cluster);
+  cluster.client = (process, node) => {
+    const client = open(process, node);
+    return {
+      invoke(op, done) {
+        const completion = reply(op, cluster.time.nowNs() / 1e9);
+        return completion ? done(completion) : client.invoke(op, done);
+      },
+      close: () => client.close(),
+    };
+  };
+};
+const downBetween = (fromS, untilS) =>
+  intercepted((_, atS) => atS > fromS && atS < untilS && { type: 'fail', error: 'unavailable' });
+
+const RAFT = { target: 'raft', on: 'docker', nodes: 1, nemeses: ['kill'], rate: 10, timeLimitS: 8 };
+
+async function oneSeed(input, alter?, firstSeed = 0) {
+  const runsDir = mkdtempSync(path.join(tmpdir(), 'real-soak-'));
+  // Outside a repository, storing a run does not start git.
+  const cwd = process.cwd();
+  process.chdir(runsDir);
+  const request = { input: { ...RAFT, ...input }, open: 'sampled', firstSeed, seeds: 1 };
+  onTestFinished(() => rmSync(runsDir, { recursive: true, force: true }));
+  const context = { ...quietContext(), catalog: posingCatalog(alter) };
+  return soak({ ...request, recording: { runsDir, report: false } }, context).finally(() => process.chdir(cwd));
+}
+
+describe('recipes', () => {
+  const catalog = posingCatalog();
+  const [one, two] = [['n1'], ['n2']];
+  const facts = { calls: [['n1', 'n2']], replicas: one, dependencies: two, stores: two, workers: one };
+
+  it.each(['local', 'docker'])('each recipe whose needs %s meets can run there', async (on) => {
+    const input = { target: 'etcd', on };
+    const real = await realDeployment(input, catalog);
+    const possible = RECIPES.filter((recipe) => unmetNeeds(recipe, input, real).length === 0);
+    expect(possible.length).toBeGreaterThan(10);
+    for (const { name } of possible)
+      for (const turn of [0, 1]) {
+        const open = { recipe: name, count: turn, turn, misses: 0, facts: { ...facts, rareCalls: [] } };
+        const scenario = await scenarioOf({ input, open, seed: turn }, catalog);
+        expect(scenario.triggers).toBeUndefined();
+        await assemble(scenario, catalog);
+      }
+  });
+
+  function chosen(real, wallMs = (_recipe) => 1000) {
+    const search = new Search({ target: 'any' }, { kind: 'server', nodeCount: 3 }, 0, Infinity, real);
+    return Array.from({ length: 100 }, (_, seed) => {
+      const spec = search.next(seed);
+      const result = { valid: true, scenario: { nemeses: [] }, counts: { ok: 1 } };
+      search.learn(spec, { result, wallMs: wallMs(recipeName(spec)) });
+      return recipeName(spec);
+    });
+  }
+
+  it('a capability alone adds its recipes', () => {
+    expect(chosen({ capabilities: [] })).not.toContain('racing-steps');
+    expect(chosen({ capabilities: ['net.steps'] })).toContain('racing-steps');
+  });
+
+  it('a recipe that takes long gets few seeds, and none if it would overrun the budget', () => {
+    const count = (names) => names.filter((name) => name === 'very-long-faults').length;
+    expect(count(chosen({ capabilities: [] }))).toBeGreaterThan(5);
+    expect(count(chosen({ capabilities: [] }, (name) => (name === 'very-long-faults' ? 1e6 : 1000)))).toBe(1);
+    expect(count(chosen({ capabilities: [], budget: { leftMs: 60_000 } }))).toBe(0);
+  });
+
+  it('a soak draws the settings that the simulator would, and names what it leaves out', async () => {
+    const settings = { reads: 'round' };
+    const soaked = await oneSeed({ settings });
+    const values = (scenario) => Object.values(scenario.settings).map(({ value }) => value);
+    const [{ scenario, reproduce }] = soaked.results;
+    expect(values(scenario)).toEqual(values(await resolveScenario({ target: 'raft', settings })));
+    expect(scenario).toMatchObject(RAFT);
+    expect(reproduce).toMatch(/--set reads=round,\w+=/);
+    expect(searchLines(soaked).at(-1)).toContain('left out on this deployment: branch (no simulator)');
+  });
+
+  it.each([
+    ['sim', ['power', 'crash-point'], 'random', []],
+    ['docker', ['power'], 'guided', [expect.stringContaining('the nemesis "crash-point"')]],
+    ['local', undefined, 'guided', [expect.stringContaining('the nemesis "power"')]],
+  ])('on %s, a planted bug keeps the nemeses %j', async (on, nemeses, search, expectedNotes) => {
+    const given = Object.entries({ target: 'cache', bug: 'flush-unsynced', on });
+    const options = new Options(given.map(([name, text]) => [name, { text, where: name }]));
+    const notes = [];
+    const hinted = await soakInput(options, catalog, (text) => notes.push(text));
+    expect([hinted.input.nemeses, hinted.search, notes]).toEqual([nemeses, search, expectedNotes]);
+  });
+});
+
+describe('recovery', () => {
+  const LONG = { nemesisIntervalS: 8 };
+
+  it.each([
+    ['ends soon after the system responds', {}, 0, true],
+    ['is whole in some seeds', {}, 1, false],
+    ['is whole if a checker waits for data', { workload: 'set' }, 0, false],
+    ['is whole if the user has given it', { recoveryS: 10 }, 0, false],
+  ])('%s', async (_, input, seed, isShort) => {
+    const { valid, results } = await oneSeed({ ...LONG, ...input }, undefined, seed);
+    expect([valid, results[0].durationMs < 18_000]).toEqual([true, isShort]);
+  });
+
+  it('continues after long faults, and the stored run gets the same verdict again', async () => {
+    const { valid, results, runs } = await oneSeed(LONG, downBetween(7, 22));
+    expect([valid, results[0].scenario.recoveryS]).toEqual([true, 20]);
+    expect(results[0].slowestRecovery).toBeDefined();
+    expect((await recheck(readRun(runs.get(0).dir), new Catalog())).valid).toBe(true);
+  });
+
+  it('fails if the longest period does not help', async () => {
+    const { valid, results } = await oneSeed(LONG, downBetween(7, Infinity));
+    expect([valid, results[0].scenario.recoveryS]).toEqual([false, 30]);
+  });
+
+  it.each([
+    [2, false],
+    [1, 'unknown'],
+  ])('a message that %i runs lose before their drain makes the seed %s', async (lossyRuns, expected) => {
+    let runCount = 0;
+    const lose = intercepted(({ f }, atS) => f === 'enqueue' && atS < 2 && { type: 'ok' });
+    const alter = (cluster) => ++runCount <= lossyRuns && lose(cluster);
+    const { valid } = await oneSeed({ ...LONG, workload: 'queue' }, alter);
+    expect([valid, runCount]).toEqual([expected, 2]);
+  });
+});
+
+it('several nemeses leave a real system that is down alone, until it has served for as long', async () => {
+  const catalog = posingCatalog(downBetween(5, 12));
+  const faultsS = async (on) => {
+    const input = { ...RAFT, on, nemeses: ['kill', 'pause'], nemesisIntervalS: 0.5, timeLimitS: 25 };
+    const { faults } = await run({ scenario: await resolveScenario(input, catalog), catalog });
+    return faults.map(({ atMs, untilMs }) => [atMs / 1000, untilMs / 1000]);
+  };
+  const isInRest = ([fromS, untilS]) => untilS > 11 && fromS < 18;
+  const real = await faultsS('docker');
+  expect(real.filter(isInRest)).toEqual([]);
+  expect(real.at(-1)[0]).toBeGreaterThan(18);
+  expect((await faultsS('sim')).some(isInRest)).toBe(true);
+});
