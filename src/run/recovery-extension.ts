@@ -5,7 +5,7 @@
  */
 import type { Catalog } from '../catalog.ts';
 import { lastHealMs } from '../core/faults/fault-record.ts';
-import type { RecoveryPeriod, Scenario } from '../core/scenario.ts';
+import { isSimulated, type RecoveryPeriod, type Scenario } from '../core/scenario.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
@@ -62,9 +62,11 @@ export class RecoveryExtension {
     const checkers = this.#checkers.get(run.scenario.recoveryS)!;
     const ofOutages = checkers.filter(findsOutages);
     const ofData = checkers.filter(waitsForData);
+    // A real seed does not run again for an unknown verdict, so its run waits until a doubt has cleared.
+    const awaitsProof = !hasFinalReads && !isSimulated(run.scenario);
     // Most runs pass, so the other checkers, which may be slow, run only after one of these has failed.
-    const failed = runCheckers(hasFinalReads ? ofData : ofOutages, run).filter(
-      ({ valid }) => valid === false,
+    const failed = runCheckers(hasFinalReads ? ofData : ofOutages, run).filter(({ valid }) =>
+      awaitsProof ? valid !== true : valid === false,
     );
     if (failed.length === 0) return undefined;
     // The load has paused for the final reads, so a longer run could not tell when such an outage ended.

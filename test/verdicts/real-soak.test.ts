@@ -55,7 +55,7 @@ const intercepted = (reply) => (cluster) => {
 const downBetween = (fromS, untilS) =>
   intercepted((_, atS) => atS > fromS && atS < untilS && { type: 'fail', error: 'unavailable' });
 
-const RAFT = { target: 'raft', on: 'docker', nodes: 1, nemeses: ['kill'], rate: 10, timeLimitS: 8 };
+const RAFT = { target: 'raft', on: 'docker', nodes: 1, nemeses: ['kill'], rate: 10, timeLimitS: 10 };
 
 async function oneSeed(input, alter?, firstSeed = 0) {
   const runsDir = mkdtempSync(path.join(tmpdir(), 'real-soak-'));
@@ -65,7 +65,9 @@ async function oneSeed(input, alter?, firstSeed = 0) {
   const request = { input: { ...RAFT, ...input }, open: 'sampled', firstSeed, seeds: 1 };
   onTestFinished(() => rmSync(runsDir, { recursive: true, force: true }));
   const context = { ...quietContext(), catalog: posingCatalog(alter) };
-  return soak({ ...request, recording: { runsDir, report: false } }, context).finally(() => process.chdir(cwd));
+  return soak({ ...request, recording: { runsDir, report: false } }, context).finally(() =>
+    process.chdir(cwd),
+  );
 }
 
 describe('recipes', () => {
@@ -143,18 +145,18 @@ describe('recovery', () => {
     ['is whole if the user has given it', { recoveryS: 10 }, 0, false],
   ])('%s', async (_, input, seed, isShort) => {
     const { valid, results } = await oneSeed({ ...LONG, ...input }, undefined, seed);
-    expect([valid, results[0].durationMs < 18_000]).toEqual([true, isShort]);
+    expect([valid, results[0].durationMs < 20_000]).toEqual([true, isShort]);
   });
 
   it('continues after long faults, and the stored run gets the same verdict again', async () => {
-    const { valid, results, runs } = await oneSeed(LONG, downBetween(7, 22));
+    const { valid, results, runs } = await oneSeed(LONG, downBetween(9, 24));
     expect([valid, results[0].scenario.recoveryS]).toEqual([true, 20]);
     expect(results[0].slowestRecovery).toBeDefined();
     expect((await recheck(readRun(runs.get(0).dir), new Catalog())).valid).toBe(true);
   });
 
   it('fails if the longest period does not help', async () => {
-    const { valid, results } = await oneSeed(LONG, downBetween(7, Infinity));
+    const { valid, results } = await oneSeed(LONG, downBetween(9, Infinity));
     expect([valid, results[0].scenario.recoveryS]).toEqual([false, 30]);
   });
 
