@@ -14,7 +14,14 @@ import { type ShapeCounts, shapeEffect, sumOfCounts } from '../../core/faults/sh
 import type { NodeId } from '../../core/node.ts';
 import type { AgentClient } from './agent-client.ts';
 import { calleesByNode } from './network/observed-calls.ts';
-import { type Connection, type Flow, keyOf, type NetworkCalls, reversed } from './network/protocol.ts';
+import {
+  type Connection,
+  type Flow,
+  keyOf,
+  type NetworkCalls,
+  reversed,
+  type SocketCalls,
+} from './network/protocol.ts';
 
 /** A network namespace or a machine, with its agent. */
 export interface NetworkHost {
@@ -33,7 +40,9 @@ export interface AgentNetworkOptions {
 }
 
 /** The hosts to which each host has, or has lately had, a connection. */
-export async function observedCallees(hosts: readonly NetworkHost[]): Promise<Map<NodeId, NodeId[]>> {
+export async function observedCallees(
+  hosts: readonly { readonly id: NodeId; readonly agent: Pick<AgentClient<SocketCalls>, 'call'> }[],
+): Promise<Map<NodeId, NodeId[]>> {
   const tables = hosts.map(
     async ({ id, agent }) => [id, await agent.call('peerSockets', undefined)] as const,
   );

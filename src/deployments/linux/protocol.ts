@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { User } from './machine.ts';
-import type { Contact, NetworkCalls } from './network/protocol.ts';
+import type { Contact, NetworkCalls, SocketCalls } from './network/protocol.ts';
 import type { LimitCalls } from './resource-faults.ts';
 import type { ServerSpec } from './server/spec.ts';
 
@@ -77,7 +77,7 @@ export interface DiskSlowness {
 }
 
 /** Each call's argument and result. */
-export interface AgentCalls extends NetworkCalls, LimitCalls {
+export interface AgentCalls extends NetworkCalls, SocketCalls, LimitCalls {
   prepare(setup: AgentSetup): null;
   start(spec: HostSpec | ServerSpec): NodeStarted;
   kill(): number | null;

@@ -216,6 +216,8 @@ export function adaptiveFaults(...core: readonly FaultKind[]): Recipe['options']
 
 /** Without triggers, most seeds have faults that outlast failure detectors, leases and grace periods. */
 const UNTRIGGERED_INTERVALS_S = [0.3, 0.7, 1.2, 1.2, 2, 2, 3];
+/** A real node needs about this long to restart, so denser faults would keep it down. */
+const REAL_INTERVAL_S_MIN = 1;
 /** Above this rate, a few clients per node cannot keep up. */
 const HEAVY_RATE = 200;
 
@@ -225,10 +227,12 @@ function needsPace({ facts, open }: Draw): boolean {
 }
 
 export function randomFaults(draw: Draw): SeedOptions {
-  const { load, open, random } = draw;
-  const isTriggered = random.chance(TRIGGERED_RATIO);
+  const { load, open, random, isReal } = draw;
+  const isTriggered = !isReal && random.chance(TRIGGERED_RATIO);
   // A short run still gets a few faults.
-  const intervalsS = UNTRIGGERED_INTERVALS_S.filter((each) => !open.load || 2.5 * each <= load.timeLimitS);
+  const intervalsS = UNTRIGGERED_INTERVALS_S.filter(
+    (each) => !open.load || 2.5 * each <= load.timeLimitS,
+  ).filter((each) => !isReal || each >= REAL_INTERVAL_S_MIN);
   return {
     choose: mixNemeses,
     isTriggered,

@@ -43,6 +43,7 @@ export interface Draw extends Omit<Choice, 'recipe' | 'count' | 'facts'> {
   /** The nemeses that the user has named, or else those that a soak may sample. */
   readonly possible: readonly Nemesis[];
   readonly areNemesesGiven: boolean;
+  readonly isReal: boolean;
   readonly random: Random;
 }
 

@@ -69,6 +69,7 @@ export async function sampleScenario(
     open: openOptions(input, target),
     possible: await possibleNemeses({ ...input, workload }, true, catalog),
     areNemesesGiven: input.nemeses !== undefined,
+    isReal,
     random: new KeyedRandom(seed, 'search').at(0),
   };
   const { choose = mixNemeses, isTriggered, checksAnswers, ...options } = recipe.options(draw);

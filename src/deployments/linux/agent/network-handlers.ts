@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { CLIENTS } from '../../../core/cluster.ts';
 import { sumOfCounts } from '../../../core/faults/shape-counts.ts';
 import { type NodeNetwork, networkHandlers } from '../network/node-network.ts';
-import type { Flow, NetworkCalls, NetworkSetup } from '../network/protocol.ts';
+import type { Flow, NetworkCalls, NetworkSetup, SocketCalls } from '../network/protocol.ts';
 import type { AgentSetup, Handlers } from '../protocol.ts';
 import type { Shaper } from './shaper.ts';
 
@@ -34,7 +34,7 @@ function addressOf(host: string): Promise<string> {
   );
 }
 
-export function agentNetworkHandlers(node: () => NodeWithNetwork): Handlers<NetworkCalls> {
+export function agentNetworkHandlers(node: () => NodeWithNetwork): Handlers<NetworkCalls & SocketCalls> {
   const handlers = networkHandlers(() => node().network);
   const isWholeLink = ({ peer, port }: Flow): boolean => peer !== CLIENTS && port === undefined;
   return {

@@ -8,7 +8,7 @@ import { DnsFilter } from './dns-filter.ts';
 import { Firewall } from './firewall.ts';
 import { peerSockets } from './observed-calls.ts';
 import { PacketShaper } from './packet-shaper.ts';
-import type { NetworkCalls, NetworkSetup, Peers } from './protocol.ts';
+import type { NetworkCalls, NetworkSetup, Peers, SocketCalls } from './protocol.ts';
 import { RuleSet } from './rule-set.ts';
 import { readSockets } from './sockets.ts';
 import { Traffic } from './traffic.ts';
@@ -99,7 +99,7 @@ export class NodeNetwork {
   }
 }
 
-export function networkHandlers(network: () => NodeNetwork): Handlers<NetworkCalls> {
+export function networkHandlers(network: () => NodeNetwork): Handlers<NetworkCalls & SocketCalls> {
   const query = <T>(act: (own: NodeNetwork) => Promise<T>) => network().inTurn(() => act(network()));
   const change = (act: (own: NodeNetwork) => Promise<void>) => query(act).then(() => null);
   return {

@@ -76,6 +76,11 @@ export interface ShapeOutcome {
   readonly unsupported: readonly string[];
 }
 
+/** The calls that an agent has besides those for faults. */
+export interface SocketCalls {
+  peerSockets(): PeerSockets;
+}
+
 export interface NetworkCalls {
   /** Drops the traffic of these flows, in addition to existing cuts. */
   cut(flows: readonly Flow[]): null;
@@ -86,7 +91,6 @@ export interface NetworkCalls {
   unshape(): ShapeCounts;
   /** The established connections of these flows, in either direction. */
   connections(flows: readonly Flow[]): readonly PeerConnection[];
-  peerSockets(): PeerSockets;
   /** Returns those that were reset. The others had ended. */
   reset(connections: readonly Connection[]): readonly Connection[];
   resetResponses(flows: readonly Flow[]): null;

@@ -1,5 +1,11 @@
 /** The calls of the agent in a sidecar. Transport and lease are those of `linux/protocol.ts`. */
-import type { Contact, EgressRules, NetworkCalls, NetworkSetup } from '../../linux/network/protocol.ts';
+import type {
+  Contact,
+  EgressRules,
+  NetworkCalls,
+  NetworkSetup,
+  SocketCalls,
+} from '../../linux/network/protocol.ts';
 
 export interface SidecarSetup {
   readonly outputDirectory: string;
@@ -20,7 +26,7 @@ export interface PortState {
   readonly status: number | null;
 }
 
-export interface SidecarCalls extends NetworkCalls {
+export interface SidecarCalls extends NetworkCalls, SocketCalls {
   prepare(setup: SidecarSetup): null;
   /** From then on, the agent reports each connection to another address, and holds it for a decision. */
   filterEgress(rules: EgressRules): null;
