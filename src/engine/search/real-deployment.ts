@@ -19,6 +19,8 @@ const OVERHEAD_S = 15;
 const TIME_LIMIT_S_MIN = 10;
 /** No invariant sees the state of a real node, so it takes more operations to expose a bug. */
 const RAISED_RATE = { factor: 5, max: 200 } as const;
+/** On a busy machine, a shorter timeout would make a slow system look unavailable. */
+export const REAL_OP_TIMEOUT_S_MIN = 3;
 
 /** Undefined in the simulator. */
 export async function realDeployment(

@@ -22,6 +22,13 @@ export function burst({ misses }: Draw): SeedOptions {
   return { concurrency: String(concurrency), nemeses: [], nemesisTargets: [] };
 }
 
+/** Timeouts fail such a seed, so neither a cold start nor the speed of the machine may cause them. */
+const REAL_LIGHT_LOAD = { rate: 10, timeLimitS: 20, opTimeoutS: 15, loadDelayS: 5 } as const;
+
+export function lightLoad({ isReal }: Draw): SeedOptions {
+  return { checksAnswers: true, ...(isReal && REAL_LIGHT_LOAD) };
+}
+
 export function stepFaults(
   kinds: readonly string[],
   nemesisOptions: Readonly<Record<string, string | number>>,

@@ -19,6 +19,7 @@ import {
   dependencyFault,
   dependencyOutage,
   dependencyRestarts,
+  lightLoad,
   longFaults,
   longStalls,
   racingSteps,
@@ -99,7 +100,7 @@ export const RECIPES: readonly Recipe[] = [
     weight: 2,
     envWeight: 3,
     cost: 0.14,
-    options: () => ({ checksAnswers: true }),
+    options: lightLoad,
   },
   {
     name: 'failed-steps',

@@ -16,7 +16,7 @@ import { ALL, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 import { areOpen, openOptions } from './open-options.ts';
-import { realDeployment, realTimeLoad } from './real-deployment.ts';
+import { REAL_OP_TIMEOUT_S_MIN, realDeployment, realTimeLoad } from './real-deployment.ts';
 import type { Choice, Draw, Load, Recipe, SystemFacts } from './recipe.ts';
 import { recipeNamed } from './recipes.ts';
 
@@ -76,7 +76,7 @@ export async function sampleScenario(
   const defaults = fittedToTarget(options, draw, subject);
   const rivals = await rivalsIn(input, catalog);
   const given = withGuidedDraws(target, { given: input.settings ?? {}, workload, seed });
-  const scenario = await swarm(
+  const sampled = await swarm(
     {
       ...(workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
       ...input,
@@ -87,6 +87,8 @@ export async function sampleScenario(
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),
   );
+  const opTimeoutSMin = isReal && input.opTimeoutS === undefined ? REAL_OP_TIMEOUT_S_MIN : 0;
+  const scenario = { ...sampled, opTimeoutS: Math.max(sampled.opTimeoutS, opTimeoutSMin) };
   if (checksAnswers) return (await withoutFaults(scenario, target, catalog)) ?? scenario;
   // Triggers choose their own victims and times.
   const mayTrigger = !isReal && areOpen(input.triggers, input.nemesisTargets, input.schedule);
