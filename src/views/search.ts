@@ -31,7 +31,7 @@ export interface SearchSummary {
   readonly topology?: Topology;
   /** The recipes that apply to the system and to the user's options. */
   readonly recipes: readonly RecipeCoverage[];
-  /** The recipes that would apply too, with the capabilities that a soak on this deployment lacks for each. */
+  /** The recipes that would apply too, with what a soak on this deployment lacks for each. */
   readonly omitted?: readonly { readonly name: string; readonly needs: readonly string[] }[];
 }
 
