@@ -334,10 +334,14 @@ export function seedResultOf(
   };
 }
 
-/** A simulated network fault always works, so if it stopped nothing on its links, nothing was sent there. */
+/**
+ * A simulated network fault always works, so if it stopped nothing on its links, nothing was sent there. On
+ * any deployment, a nemesis that waits for requests may see none that it can decode.
+ */
 function metSilence(nemesis: string, { faults, trace, awaitingNemeses }: RunOutcome): boolean {
   const own = faults.filter((fault) => fault.nemesis === nemesis && !fault.isPreparatory);
   const hasLinks =
-    awaitingNemeses?.includes(nemesis) || own.some(({ evidence }) => Number(evidence.links) > 0);
-  return trace !== undefined && hasLinks && own.every(({ effectCount }) => effectCount === 0);
+    awaitingNemeses?.includes(nemesis) ||
+    (trace !== undefined && own.some(({ evidence }) => Number(evidence.links) > 0));
+  return hasLinks && own.every(({ effectCount }) => effectCount === 0);
 }
