@@ -155,7 +155,7 @@ export interface Diagnosis {
   readonly stage: Stage;
   readonly defect: Defects[Stage];
   /** A familiar name for what was found, if the stage alone would describe it badly. */
-  readonly name?: 'stale-fill' | 'torn-record';
+  readonly name?: 'endless-wait' | 'stale-fill' | 'torn-record';
   /** The operation whose data was followed. A stall or an exit has none. */
   readonly operation: OperationLabel | undefined;
   /** The event at which things went wrong. It is one of `events`. */

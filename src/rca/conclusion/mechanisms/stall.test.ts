@@ -19,10 +19,16 @@ describe('an outage', () => {
     expect(explained(resets)).toMatchSnapshot();
   });
 
-  it('is not blamed on a node that has restarted, had no reset, or makes the call again', () => {
+  it('is not blamed on a node that has restarted, or makes the call again', () => {
     expect(explained((run) => [resets(run), run.kill('api')])).toBe('');
-    expect(explained(insert)).toBe('');
     expect(explained(resets, undefined, insert)).toBe('');
+  });
+
+  it('names the last request that did its work, if no connection broke', () => {
+    const failedWrite = (run) =>
+      run.request('add', 7).file('write', ['log'], { error: 'EIO' }, 3).end('fail');
+    expect(explained(failedWrite)).toMatchSnapshot();
+    expect(explained(insert)).toMatchSnapshot();
   });
 
   it('names the call for which a node has waited since it reconnected', () => {
@@ -44,7 +50,7 @@ describe('an outage', () => {
       return add;
     };
     expect(explained(script('SAVEPOINT a'), wait)).toMatchSnapshot();
-    expect(explained(script('ROLLBACK'), wait)).toMatch(/^A call kept failing/);
+    expect(explained(script('ROLLBACK'), wait)).toMatch(/^A node kept waiting/);
   });
 
   it('names a setting that the node did not repeat on its new connection', () => {

@@ -61,7 +61,7 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
     'out-of-order': 'A read was answered with the reply to another request',
   },
   resumed: {
-    missing: 'A node stopped calling a node that it needs',
+    missing: 'A node stopped making a call that its requests need',
     repeated: 'A call kept failing',
     'out-of-order': 'A transaction was left open, and holds up later requests',
   },
@@ -70,6 +70,7 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
 };
 
 const FAMILIAR_NAMES = {
+  'endless-wait': 'A node kept waiting for a reply that never came',
   'stale-fill': 'An old value was put into the cache after its invalidation',
   'torn-record': 'A node could not start with a torn record in its file',
 } as const;

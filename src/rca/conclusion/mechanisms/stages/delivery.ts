@@ -14,8 +14,9 @@ import {
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, eventAt, type Optional, responseEvent } from '../events.ts';
 import { firstOf, type Journey, omittedWrite, representative, unattempted } from '../journey.ts';
+import { lastBreak, silenceAfter } from '../links.ts';
 import { hasTaken, hasWord, isObserved, mayBeMissed } from '../suspects.ts';
-import { lastBreak, silenceAfter, stalledWorker } from './stall.ts';
+import { stalledWorker } from './stall.ts';
 
 /** Whether some effect of the operation was due, and had not reached the observer's data. */
 function isIncomplete(journey: Journey): boolean {

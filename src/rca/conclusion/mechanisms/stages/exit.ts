@@ -2,9 +2,9 @@
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, fileEvent } from '../events.ts';
 import { erases, followedCopy } from '../file-copies.ts';
+import { breakEvent, isBroken } from '../links.ts';
 import type { Crash, Recording } from '../recording.ts';
 import { brokenRewrite } from './durability.ts';
-import { breakEvent, isBroken } from './stall.ts';
 
 /** An error that nothing handles ends a process at once. An earlier one may have been handled. */
 const REACTION_MS = 50;

@@ -1,0 +1,70 @@
+/** The causes that show only in a comparison: with a usual operation, or of a response with its reply. */
+import { expect, it } from 'vitest';
+import { diagnose } from './mechanism.ts';
+import { ScriptedRun } from './testing/scripted-run.ts';
+
+const UPDATE = 'UPDATE t SET n = n + 7 WHERE id = 1';
+
+it('names the write that a request of the original run made, and that this one left out', () => {
+  const [original, shrunk] = [new ScriptedRun(), new ScriptedRun()];
+  original.request('add', 7).call('db', UPDATE, 'UPDATE 1').call('redis', 'DEL c', '1', 4).end();
+  shrunk.request('add', 7).call('db', UPDATE, 'UPDATE 1').end();
+  shrunk.request('read').call('redis', 'GET c', '0').end('ok', 0);
+  const input = { ...shrunk.record(), anomaly: { type: 'read-too-low', message: '', ops: [0, 2] } };
+  expect(diagnose(input).stage).toBe('unknown');
+  const { stage, events } = diagnose({ ...input, unshrunk: original.record() });
+  expect(stage).toBe('finished');
+  expect(events.find(({ kind }) => kind === 'omission')).toMatchObject({ text: 'DEL c', site: 'app.js:4' });
+});
+
+it('names a part of a reply that passed as the whole', () => {
+  const run = new ScriptedRun();
+  run.request('add', 70).call('redis', 'INCRBY c 70', '70').end();
+  const read = run.request('read');
+  const query = read.send('redis', 'GET c', 9);
+  query.deliver();
+  query.answer('70')();
+  run.actions.at(-1).bytes -= 3;
+  query.reset();
+  read.end('ok', 7);
+  expect(run.explain('read-too-low')).toMatchSnapshot();
+});
+
+it("names another request's reply only if the response has that, and not its own", () => {
+  const diagnosed = (result) => {
+    const run = new ScriptedRun();
+    const read = run.request('read').call('redis', 'GET c', '5', 9);
+    run.request('add', 7).useConnectionsOf(read).call('redis', 'INCRBY d 7', '12').end();
+    read.end('ok', result);
+    return run.diagnose('read-too-high');
+  };
+  expect(diagnosed(12)).toMatchObject({ stage: 'returned', defect: 'out-of-order' });
+  expect(diagnosed(5).stage).toBe('unknown');
+});
+
+it('names a read inside the transaction that a failed request left open', () => {
+  const run = new ScriptedRun();
+  const transfer = run.request('transfer', 7).call('db', 'BEGIN').call('db', UPDATE, 'UPDATE 1').end('fail');
+  run.request('read').useConnectionsOf(transfer).call('db', 'SELECT n FROM t', '17').end('ok', 17);
+  expect(run.explain('wrong-total')).toMatchSnapshot();
+});
+
+it("does not take a worker's removal of a job that it has read for an erasure", () => {
+  const run = new ScriptedRun();
+  run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
+  const worker = run.task('worker').call('db', 'SELECT id FROM jobs', '7', 2);
+  worker.loseRequest('replica', 'BEGIN', 3).call('db', 'DELETE FROM jobs', 'DELETE 1', 5);
+  run.request('read').call('db', 'SELECT count(*) FROM jobs', '0').end('ok', []);
+  expect(run.explain('lost-effect', { id: 7 })).toMatchSnapshot();
+});
+
+it('names a write that a restart read from both a snapshot and the log', () => {
+  const run = new ScriptedRun();
+  run.request('add', 7).write('log', '7').end();
+  const task = run.task('api').write('snapshot', '7');
+  run.kill('api');
+  run.add('api', { kind: 'lifecycle', what: { kind: 'started' } });
+  for (const path of ['snapshot', 'log']) task.file('read', [path], { data: Buffer.from('7') });
+  run.request('read').end('ok', 14);
+  expect(run.diagnose('read-too-high')).toMatchObject({ stage: 'restored', defect: 'repeated' });
+});

@@ -1,0 +1,151 @@
+/** What went wrong between a node and one of its peers, and how far the node got in recovering from it. */
+import { logEventName } from '../../../core/log-event-name.ts';
+import { type Call, isTroubled, NEVER } from './calls.ts';
+import type { Connection } from './connections.ts';
+import type { CauseEvent } from './diagnosis.ts';
+import { callEvent, disconnectEvent, eventAt, responseEvent } from './events.ts';
+import { firstOf } from './journey.ts';
+import type { Recording } from './recording.ts';
+
+/** What a node has done with one peer between its last start and the moment `until`. */
+export interface Link {
+  readonly run: Recording;
+  readonly node: string;
+  readonly peer: string;
+  readonly until: number;
+  readonly connections: readonly Connection[];
+  readonly calls: readonly Call[];
+  /** The connections that did not end in the ordinary way, in the order in which they ended. */
+  readonly broken: readonly Connection[];
+}
+
+export function linkOf(run: Recording, node: string, peer: string, until: number): Link {
+  const started = run.lifeStart(node, until);
+  const connections = [...run.connections.values()].filter(
+    (each) => each.node === node && each.peer === peer && each.opened > started && each.opened < until,
+  );
+  const calls = connections
+    .flatMap((each) => each.calls)
+    .filter(({ sent }) => sent < until)
+    .sort((a, b) => a.sent - b.sent);
+  const broken = connections
+    .filter((each) => each.ended < until && isBroken(each))
+    .sort((a, b) => a.ended - b.ended);
+  return { run, node, peer, until, connections, calls, broken };
+}
+
+/** A pool closes its idle connections, and so does an HTTP server. */
+export function isBroken(connection: Connection): boolean {
+  const { ending, calls, isAnswered } = connection;
+  if (!isAnswered || pendingCall(connection) !== undefined) return true;
+  const protocol = calls.at(-1)?.protocol;
+  return ending === 'abandoned'
+    ? protocol === 'other' && !calls.at(-1)!.isFarewell
+    : ending !== 'closed' || protocol !== 'http';
+}
+
+function pendingCall({ calls }: Connection): Call | undefined {
+  return calls.find((call) => call.confirmed === NEVER && isTroubled(call));
+}
+
+/** The end of a connection, with the call that was waiting on it if there was one. */
+export function breakEvent(run: Recording, connection: Connection, count = 1): CauseEvent {
+  const pending = pendingCall(connection);
+  return pending
+    ? { ...callEvent(run, pending, { count }), at: connection.ended, atMs: run.msAt(connection.ended) }
+    : disconnectEvent(run, connection, count);
+}
+
+/** The last break of the node's link to the peer, unless a call has succeeded since. */
+export function lastBreak(run: Recording, node: string, peer: string, until: number): CauseEvent | undefined {
+  const { broken, calls } = linkOf(run, node, peer, until);
+  const last = broken.at(-1);
+  return last && !calls.some(({ sent, confirmed }) => sent > last.ended && confirmed < until)
+    ? disconnectEvent(run, last)
+    : undefined;
+}
+
+/** How the node's recovery went, if it never read or wrote at that peer again after this failed call. */
+export function silenceAfter(run: Recording, failed: Call, until: number): CauseEvent[] {
+  const link = linkOf(run, failed.node, failed.peer, until);
+  const isSilent = link.calls.every(({ sent, kind }) => sent <= failed.sent || kind === 'other');
+  const events = isSilent ? disturbance(link, failed) : [];
+  if (!events.some(({ kind }) => kind === 'reconnect')) return [];
+  return [
+    ...events,
+    eventAt(run, failed.node, Math.max(...events.map(({ at }) => at)), {
+      kind: 'omission',
+      what: 'use',
+      peer: failed.peer,
+      until,
+    }),
+  ];
+}
+
+/** The call's request has ended, and its transaction, which holds a lock or an error, has not. */
+export function isLeftOpen(run: Recording, call: Call, moment: number): boolean {
+  const { transaction, confirmed, kind, traits, isRejected } = call;
+  if (transaction === undefined || confirmed > moment || (transaction.end?.received ?? NEVER) < moment)
+    return false;
+  const isLive = (run.connections.get(call.connection)?.ended ?? NEVER) > moment;
+  return (
+    isLive &&
+    (kind === 'write' || !!traits?.locksRows || !!isRejected) &&
+    (run.requestOf(call)?.responded ?? NEVER) < moment
+  );
+}
+
+export function openTransaction(run: Recording, call: Call, asOf: number): CauseEvent[] {
+  const last = run.calls.findLast(
+    (each) => each.transaction === call.transaction && each.operation === call.operation,
+  )!;
+  return [...new Set([call, last])]
+    .map((each) => callEvent(run, each, { asOf }))
+    .concat(responseEvent(run, run.requestOf(call)!) ?? []);
+}
+
+/** What last went wrong on the link, and how far the node got in recovering. Empty if nothing went wrong. */
+export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
+  const { run, node, peer, until, connections, calls, broken } = link;
+  const open = connections.filter(({ ended }) => ended >= until);
+  const used = broken.filter((each) => each.isAnswered && each.calls.length > 0);
+  const first =
+    broken.find((each) => each.connection === step?.connection) ?? used.findLast(pendingCall) ?? used.at(-1);
+  const attempts = broken.filter((each) => each.opened > (first?.ended ?? -1));
+  const waiting = firstOf(open, pendingCall);
+  const leaked = calls.findLast((call) => isLeftOpen(run, call, run.actions.length));
+  const rejected = calls.findLast((call) => call.isRejected && call.sent >= (step ?? calls.at(-1)!).sent);
+  const renewed = open.findLast((each) => !each.isAnswered || each.opened > (broken.at(-1)?.opened ?? NEVER));
+  const busyCount = step === undefined && first && pendingCall(first) ? used.filter(pendingCall).length : 1;
+  const events = [
+    first && breakEvent(run, first, busyCount),
+    attempts.length > 0 && breakEvent(run, attempts.at(-1)!, attempts.length),
+    ...(leaked ? openTransaction(run, leaked, until) : [rejected && callEvent(run, rejected)]),
+    renewed &&
+      eventAt(run, node, renewed.opened, { kind: 'reconnect', peer, isAnswered: renewed.isAnswered }),
+    waiting && callEvent(run, waiting),
+  ].filter((each) => each !== undefined && each !== false);
+  if (events.length === 0) return [];
+  const ended = broken.at(-1)?.ended ?? NEVER;
+  const hasGivenUp =
+    ended !== NEVER && renewed === undefined && !connections.some(({ opened }) => opened > ended);
+  return [
+    ...events,
+    ...(hasGivenUp ? [eventAt(run, node, ended, { kind: 'omission', what: 'reconnect', peer, until })] : []),
+    ...newLogLine(link, Math.min(...events.map(({ at }) => at))),
+  ];
+}
+
+/** The last kind of line that the node began to log after the disturbance. Stack frames do not count. */
+export function newLogLine({ run, node, until }: Link, from: number): CauseEvent[] {
+  const seen = new Set<string>();
+  let last: CauseEvent | undefined;
+  run.actions.forEach((action, at) => {
+    if (action.kind !== 'log' || action.node !== node || at > until || /^\s|^\W*$/.test(action.text)) return;
+    const name = logEventName(action.text);
+    if (!seen.has(name) && run.msAt(at) >= run.msAt(from))
+      last = eventAt(run, node, at, { kind: 'log', text: action.text });
+    seen.add(name);
+  });
+  return last === undefined ? [] : [last];
+}
