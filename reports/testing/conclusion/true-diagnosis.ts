@@ -84,10 +84,12 @@ function hasFate({ fate, asOf, reply, isOfCommit, access }, own, actions) {
   return read(own.at, asOf).length > 0 && contains(answers, reply) && (ending?.test(rest) ?? true);
 }
 
-function isOmitted({ what, node, at, until, peer, file, text }, { actions }) {
+function isOmitted({ what, node, action, at, until, peer, file, text }, { actions }) {
   const later = actions.filter((each) => each.node === node && each.at > at && each.at < until);
   const toPeer = (each) => 'connection' in each && traffic(each, actions).peer === peer;
   if (what === 'read') return !later.some(({ call, paths }) => call === 'read' && paths[0] === file);
+  if (what === 'end')
+    return !/\b(commit|rollback)\b/.test(sentText(traffic(actions[action], actions).sent(action, until)));
   if (what === 'reconnect') return !later.some((each) => each.kind === 'connect' && toPeer(each));
   // Other requests may do what this one has omitted.
   const own = later.filter(
@@ -148,6 +150,7 @@ const CHECKS = {
       ({ isNameLost, after, revertedDirectory }) =>
         ({
           write: true,
+          'write-and-name': isNameLost,
           part: after?.length > 0,
           name: after === null,
           rename: isNameLost && after !== null,

@@ -1,9 +1,8 @@
 /** When no stage is known to have gone wrong: the last steps of the data, without naming a cause. */
 import { type Call, isApplied, isSameData, isSameStatement } from './calls.ts';
 import type { Diagnosis } from './diagnosis.ts';
-import { callEvent, crashEvent, diagnosis, eventAt, fileEvent, type Optional } from './events.ts';
+import { callEvent, crashEvent, diagnosis, fileEvent, type Optional, overlapEvent } from './events.ts';
 import { basisOf, type Journey, omittedWrite, representative } from './journey.ts';
-import { operationLabel } from './labels.ts';
 import type { Crash } from './recording.ts';
 
 /** An account of some writes among many would suggest that these are to blame. */
@@ -35,7 +34,7 @@ export function accountOf(journeys: readonly Journey[]): Diagnosis | undefined {
   return diagnosis(['unknown', 'unknown'], request, [
     query && callEvent(run, query),
     ...events,
-    other && overlap(journey, other),
+    overlapEvent(run, request, other?.request),
   ]);
 }
 
@@ -62,11 +61,4 @@ function aroundCrash(journey: Journey, write: Call, crash: Crash): Optional[] {
     node === write.node && omittedWrite(journey, node, at),
     ...firstReads.slice(0, READS_MAX).map((call) => callEvent(run, call)),
   ];
-}
-
-function overlap({ run, request: one }: Journey, { request: other }: Journey): Optional {
-  const [first, second] = one.received < other.received ? [one, other] : [other, one];
-  if (first.node !== second.node || second.received > first.responded) return undefined;
-  const event = eventAt(run, second.node, second.received, { kind: 'overlap', other: operationLabel(first) });
-  return { ...event, operation: operationLabel(second) };
 }

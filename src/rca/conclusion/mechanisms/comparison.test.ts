@@ -68,3 +68,20 @@ it('names a write that a restart read from both a snapshot and the log', () => {
   run.request('read').end('ok', 14);
   expect(run.diagnose('read-too-high')).toMatchObject({ stage: 'restored', defect: 'repeated' });
 });
+
+it('names two records that overlapping attempts appended, although their generated ids differ', () => {
+  const run = new ScriptedRun();
+  for (const [i, submit] of [run.request('submit', 7), run.request('submit', 7)].entries())
+    submit.file('write', ['log'], { offset: 9 * i, data: Buffer.from(`7 id=${'ab'[i]}`) }, 4).end();
+  run.request('effects').end();
+  expect(run.explain('duplicated-effect', { id: 7 })).toMatchSnapshot();
+});
+
+it('names both missing syncs of a file that was written in the background', () => {
+  const run = new ScriptedRun();
+  run.request('add', 7).end();
+  run.task('api').write('new', '42').file('rename', ['new', 'db.json'], {}, 5);
+  run.cutPower('api', { path: 'db.json', before: '42', after: '0', isNameLost: true });
+  run.request('read').end();
+  expect(run.explain('read-too-low')).toMatchSnapshot();
+});

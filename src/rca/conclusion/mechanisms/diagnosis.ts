@@ -112,7 +112,7 @@ export type EventDetail =
   | {
       readonly kind: 'loss';
       readonly file: string;
-      readonly what: 'write' | 'part' | 'name' | 'rename';
+      readonly what: 'write' | 'part' | 'write-and-name' | 'name' | 'rename';
       readonly newDirectory?: string | undefined;
     }
   /** Redis removed a key although no client had asked for that. Without `ttlMs`, it may be an eviction. */
@@ -133,6 +133,8 @@ export type EventDetail =
 /** Something that the node did not do between the event and the moment `until`. */
 export type Omission = { readonly kind: 'omission'; readonly until: number } & (
   | { readonly what: 'store' | 'write' }
+  /** The transaction was not ended. `count` is the number of the node's connections in that state. */
+  | { readonly what: 'end'; readonly count: number }
   | { readonly what: 'read'; readonly file: string }
   | { readonly what: 'ask' | 'use' | 'reconnect'; readonly peer: string }
   /** The node made this call for an operation that went well, or before it stalled. */

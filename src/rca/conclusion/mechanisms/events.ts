@@ -150,3 +150,12 @@ export function crashEvent(run: Recording, crash: Crash | undefined): CauseEvent
       : undefined;
   return { ...eventAt(run, node, at, { kind: 'crash', how, prevented }), faults: faultsOfCrash(run, crash) };
 }
+
+/** Undefined unless one node handled both requests at the same time. */
+export function overlapEvent(run: Recording, one?: Request, other?: Request): CauseEvent | undefined {
+  if (one === undefined || other === undefined || one === other) return undefined;
+  const [first, second] = one.received < other.received ? [one, other] : [other, one];
+  if (first.node !== second.node || second.received > first.responded) return undefined;
+  const event = eventAt(run, second.node, second.received, { kind: 'overlap', other: operationLabel(first) });
+  return { ...event, operation: operationLabel(second) };
+}

@@ -48,8 +48,9 @@ export function followedCopy(run: Recording, written: number, until: number): Co
     // A power failure can also undo an erasure.
     if (change !== undefined && stillHolds(change, write)) erasure = undefined;
     else if (erasure === undefined && (lost?.order === at || change?.isNameLost)) {
-      const what =
-        lost?.order === at ? (keptBytes ? 'part' : 'write') : change!.after === null ? 'name' : 'rename';
+      const ofWrite = keptBytes ? 'part' : change?.isNameLost ? 'write-and-name' : 'write';
+      const ofName = change?.after === null ? 'name' : 'rename';
+      const what = lost?.order === at ? ofWrite : ofName;
       const file = run.fileName(write.node, path);
       const loss = eventAt(run, write.node, at, {
         kind: 'loss',

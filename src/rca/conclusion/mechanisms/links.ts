@@ -82,26 +82,34 @@ export function silenceAfter(run: Recording, failed: Call, until: number): Cause
   ];
 }
 
-/** The call's request has ended, and its transaction, which holds a lock or an error, has not. */
+/** The call's request has ended, and its transaction has not. */
 export function isLeftOpen(run: Recording, call: Call, moment: number): boolean {
-  const { transaction, confirmed, kind, traits, isRejected } = call;
+  const { transaction, confirmed, connection } = call;
   if (transaction === undefined || confirmed > moment || (transaction.end?.received ?? NEVER) < moment)
     return false;
-  const isLive = (run.connections.get(call.connection)?.ended ?? NEVER) > moment;
   return (
-    isLive &&
-    (kind === 'write' || !!traits?.locksRows || !!isRejected) &&
+    (run.connections.get(connection)?.ended ?? NEVER) > moment &&
     (run.requestOf(call)?.responded ?? NEVER) < moment
   );
 }
 
-export function openTransaction(run: Recording, call: Call, asOf: number): CauseEvent[] {
+/** How the request of this call began its transaction, and how it ended without ending that. */
+export function openTransaction(run: Recording, call: Call, until: number): CauseEvent[] {
+  const { node, transaction, operation } = call;
+  const request = run.requestOf(call)!;
   const last = run.calls.findLast(
-    (each) => each.transaction === call.transaction && each.operation === call.operation,
+    (each) => each.transaction === transaction && each.operation === operation,
   )!;
-  return [...new Set([call, last])]
-    .map((each) => callEvent(run, each, { asOf }))
-    .concat(responseEvent(run, run.requestOf(call)!) ?? []);
+  const open = run.callsOf(node, -1, until).filter((each) => isLeftOpen(run, each, until));
+  const count = new Set(open.map(({ connection }) => connection)).size;
+  return [
+    ...[last, transaction!.begin].map((each) => callEvent(run, each, { asOf: until })),
+    responseEvent(run, request)!,
+    {
+      ...eventAt(run, node, request.responded, { kind: 'omission', what: 'end', count, until }),
+      action: last.sent,
+    },
+  ];
 }
 
 /** What last went wrong on the link, and how far the node got in recovering. Empty if nothing went wrong. */
@@ -113,14 +121,13 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
     broken.find((each) => each.connection === step?.connection) ?? used.findLast(pendingCall) ?? used.at(-1);
   const attempts = broken.filter((each) => each.opened > (first?.ended ?? -1));
   const waiting = firstOf(open, pendingCall);
-  const leaked = calls.findLast((call) => isLeftOpen(run, call, run.actions.length));
   const rejected = calls.findLast((call) => call.isRejected && call.sent >= (step ?? calls.at(-1)!).sent);
   const renewed = open.findLast((each) => !each.isAnswered || each.opened > (broken.at(-1)?.opened ?? NEVER));
   const busyCount = step === undefined && first && pendingCall(first) ? used.filter(pendingCall).length : 1;
   const events = [
     first && breakEvent(run, first, busyCount),
     attempts.length > 0 && breakEvent(run, attempts.at(-1)!, attempts.length),
-    ...(leaked ? openTransaction(run, leaked, until) : [rejected && callEvent(run, rejected)]),
+    rejected && callEvent(run, rejected),
     renewed &&
       eventAt(run, node, renewed.opened, { kind: 'reconnect', peer, isAnswered: renewed.isAnswered }),
     waiting && callEvent(run, waiting),

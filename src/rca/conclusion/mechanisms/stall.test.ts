@@ -53,6 +53,12 @@ describe('an outage', () => {
     expect(explained(script('ROLLBACK'), wait)).toMatch(/^A node kept waiting/);
   });
 
+  it('counts the connections of a pool that requests have left in a transaction', () => {
+    const leak = (run) =>
+      run.request('add', 7).call('db', 'BEGIN', 'BEGIN', 2).call('db', UPDATE, 'UPDATE 0', 3).end('fail');
+    expect(explained((run) => [leak(run), leak(run)])).toMatchSnapshot();
+  });
+
   it('names a setting that the node did not repeat on its new connection', () => {
     const script = (run) =>
       run.task('api').call('db', 'SET search_path TO app', 'SET', 2).loseRequest('db', 'SELECT 1');

@@ -61,12 +61,12 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
     'out-of-order': 'A read was answered with the reply to another request',
   },
   resumed: {
-    missing: 'A node stopped making a call that its requests need',
+    missing: 'Requests no longer got as far as they had before',
     repeated: 'A call kept failing',
-    'out-of-order': 'A transaction was left open, and holds up later requests',
+    'out-of-order': 'Later requests were held up by a transaction that was left open',
   },
   handled: { missing: 'A node exited right after an error' },
-  unknown: { unknown: 'The cause is not known, and the run shows only these steps' },
+  unknown: { unknown: 'The cause is not known, but these steps may help to find it' },
 };
 
 const FAMILIAR_NAMES = {
@@ -297,6 +297,8 @@ function lossClause({ file, what, newDirectory }: EventOf<'loss'>): string {
     return `the write to ${file} was ${what === 'part' ? 'partly ' : ''}lost, because it was not synced`;
   const unsynced =
     newDirectory === undefined ? 'its directory' : `the parent of the new directory ${newDirectory}`;
+  if (what === 'write-and-name')
+    return `the write to ${file} was lost, because neither the file nor ${unsynced} was synced`;
   return `${what === 'name' ? `${file} was gone` : `an older ${file} came back`}, because ${unsynced} was not synced`;
 }
 
@@ -309,6 +311,10 @@ function omitted(omission: Omission): string {
       return 'made any write for it';
     case 'read':
       return `read ${omission.file} after its restart`;
+    case 'end': {
+      const others = omission.count > 1 ? ` (${omission.count} connections were left like this)` : '';
+      return `committed or rolled back that transaction${others}`;
+    }
     case 'ask':
       return `asked ${omission.peer}`;
     case 'use':
@@ -335,7 +341,10 @@ function purpose(event: CauseEvent, earlier: readonly CauseEvent[]): string {
 }
 
 /** Two operations have the same name if a client retries one, or if they happen to be equal. */
-function operationName({ operation }: CauseEvent, earlier: readonly CauseEvent[]): string {
-  const first = earlier.find((each) => each.operation?.name === operation!.name)?.operation ?? operation!;
-  return first.index === operation!.index ? first.name : `a second ${first.name}`;
+function operationName(event: CauseEvent, earlier: readonly CauseEvent[]): string {
+  const { index, name } = event.operation!;
+  const named = [...earlier, event].flatMap((each) =>
+    each.kind === 'overlap' ? [each.other, each.operation] : each.operation,
+  );
+  return named.find((each) => each?.name === name)!.index === index ? name : `a second ${name}`;
 }

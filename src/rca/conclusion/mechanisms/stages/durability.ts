@@ -145,6 +145,10 @@ function lostByHolder(journey: Journey): Diagnosis | undefined {
       (run.native.has(holder) || outputs.some(({ sent }) => sent === order)),
   );
   const lost = files.find((each) => (each.lost?.order ?? NEVER) < observer.responded);
+  // A node may write the data of several requests at once, and so outside this request's turn.
+  const batch = outputs.find(({ sent }) => sent === lost?.order);
+  const ofBatch = batch && lostFile(journey, batch);
+  if (ofBatch !== undefined) return ofBatch;
   const setting = write && volatileSetting(run, write);
   const erasure = run
     .fileActions(holder, crash.at, observer.responded)

@@ -1,7 +1,7 @@
 /** A stage that the data passed twice, and what happened between the two times. */
 import { appliedAt, type Call, decidingCall, isSameData, isSameStatement, isTroubled } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
-import { callEvent, crashEvent, diagnosis, eventAt, type Optional } from '../events.ts';
+import { callEvent, crashEvent, diagnosis, eventAt, type Optional, overlapEvent } from '../events.ts';
 import { basisOf, type Journey } from '../journey.ts';
 import { callQuote } from '../labels.ts';
 import { keyRemoval } from '../removals.ts';
@@ -60,6 +60,7 @@ export function repeated(journey: Journey): Diagnosis | undefined {
     diagnosis(['applied', 'repeated'], request, [
       ...both,
       other && other.sent > first.sent && callEvent(run, other),
+      overlapEvent(run, run.requestOf(first), run.requestOf(second)),
     ])
   );
 }
@@ -87,7 +88,11 @@ function isRepetition(journey: Journey, pair: Pair): boolean {
   // The peer may have recognized the second request, unless the clients saw a duplicate.
   if (change === 'unknown' && symptom !== 'extra') return false;
   if (isEqual) return true;
-  if (hasId) return protocol !== 'file' && pair.every((call) => mentions(call, request.value));
+  // One request may well append several records about its data.
+  const isOfOneRequest =
+    protocol === 'file' &&
+    journey.attempts.filter(({ calls }) => pair.some((call) => calls.includes(call))).length < 2;
+  if (hasId) return !isOfOneRequest && pair.every((call) => mentions(call, request.value));
   return symptom === 'extra' && protocol !== 'redis' && decidingCall(first).confirmed > second.sent;
 }
 
@@ -137,7 +142,7 @@ function between(journey: Journey, [first, second]: Pair): Optional[] {
   const rival = !readBack && symptom === 'inconsistent' && overwrittenRival(journey, [first, second]);
   return [
     keyRemoval(run, trail, first, second),
-    (hasFailed || crash !== undefined || storeCrash !== undefined) && recordEvent,
+    (hasFailed || (crash && record && isTroubled(record)) || storeCrash !== undefined) && recordEvent,
     crashEvent(run, crash ?? storeCrash),
     omitted &&
       eventAt(run, first.node, crash.at, {

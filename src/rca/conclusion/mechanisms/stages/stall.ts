@@ -46,6 +46,13 @@ export function resumed(run: Recording, request: Request, usual: Usual | undefin
     )
       return undefined;
     const link = linkOf(run, node, peer, NEVER);
+    const leaked = link.calls.findLast((call) => isLeftOpen(run, call, run.actions.length));
+    if (leaked !== undefined)
+      return diagnosis(
+        ['resumed', 'out-of-order'],
+        undefined,
+        openTransaction(run, leaked, run.actions.length),
+      );
     const disturbed = disturbance(link, undefined);
     const events = disturbed.length === 0 && omitted ? lastWork(link, received) : disturbed;
     if (events.length === 0) return undefined;
@@ -90,7 +97,8 @@ function failingCall(link: Link, failed: Call, request: Request): Diagnosis {
   const holder = run.calls.find(
     (call) =>
       isLeftOpen(run, call, failed.sent) &&
-      (call.connection === failed.connection || isSameData(call, failed)),
+      (call.connection === failed.connection ||
+        (isSameData(call, failed) && (call.kind === 'write' || call.traits?.locksRows))),
   );
   if (holder !== undefined)
     return diagnosis(['resumed', 'out-of-order'], undefined, [
