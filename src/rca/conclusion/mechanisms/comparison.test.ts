@@ -85,3 +85,16 @@ it('names both missing syncs of a file that was written in the background', () =
   run.request('read').end();
   expect(run.explain('read-too-low')).toMatchSnapshot();
 });
+
+it('names a concurrent rewrite of a file only if it lacks the write', () => {
+  const diagnosed = (content) => {
+    const run = new ScriptedRun();
+    const [one, other] = [7, 8].map((n) => run.request('add', n));
+    one.write('db.json', '[7]').end();
+    other.write('db.json', content).end();
+    run.request('read').end();
+    return run.diagnose('lost', { id: 7 });
+  };
+  expect(diagnosed('[8]')).toMatchObject({ stage: 'retained', main: { text: '[8]' } });
+  expect(diagnosed('[7,8]').stage).toBe('unknown');
+});

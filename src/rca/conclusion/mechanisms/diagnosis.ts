@@ -90,6 +90,8 @@ export type EventDetail =
       readonly asOf: number;
       /** Whether the fate concerns the commit of the call's transaction. */
       readonly isOfCommit: boolean;
+      /** The call was delivered or answered after `asOf`. */
+      readonly isLate: boolean;
       readonly reply: string;
       readonly obstacle: Obstacle;
       /** Set if the connection matters: how it relates to that of the previous call among the events. */
@@ -119,12 +121,21 @@ export type EventDetail =
   | { readonly kind: 'expiry'; readonly key: string; readonly ttlMs?: number }
   | {
       readonly kind: 'disconnect';
+      /** The connection never carried data. */
+      readonly isAttempt: boolean;
       readonly peer: string;
       readonly obstacle: Obstacle;
       readonly count: number;
       readonly site: string | undefined;
     }
-  | { readonly kind: 'reconnect'; readonly peer: string; readonly isAnswered: boolean }
+  | {
+      readonly kind: 'reconnect';
+      readonly peer: string;
+      readonly isAnswered: boolean;
+      /** The node's connections to the peer, before the disturbance and in the end. */
+      readonly countBefore: number;
+      readonly countAfter: number;
+    }
   /** The node received the event's operation while it was still handling this one. */
   | { readonly kind: 'overlap'; readonly other: OperationLabel }
   | { readonly kind: 'log'; readonly text: string }

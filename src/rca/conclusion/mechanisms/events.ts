@@ -72,6 +72,7 @@ export function callEvent(
     fate,
     asOf,
     isOfCommit: last !== call,
+    isLate: !hasEnded && last.confirmed !== NEVER,
     reply: replyLabel(fate === 'rejected' ? last : call),
     obstacle: isHindered ? obstacle : {},
   };
@@ -112,8 +113,12 @@ function hindrance(
 export function disconnectEvent(run: Recording, connection: Connection, count = 1): CauseEvent {
   const { node, peer, ended, calls, opened } = connection;
   const { obstacle, faults } = hindrance(run, connection, calls.at(-1)?.sent ?? opened, NEVER);
-  const site = connection.isAnswered ? undefined : positionText(run.actions[opened]!.stack);
-  return { ...eventAt(run, node, ended, { kind: 'disconnect', peer, obstacle, count, site }), faults };
+  const isAttempt = !connection.isAnswered && calls.every(({ sent }) => sent === opened);
+  const site = isAttempt ? positionText(run.actions[opened]!.stack) : undefined;
+  return {
+    ...eventAt(run, node, ended, { kind: 'disconnect', isAttempt, peer, obstacle, count, site }),
+    faults,
+  };
 }
 
 export function fileEvent(run: Recording, at: number): CauseEvent {

@@ -80,7 +80,10 @@ function stepNoun(run: Recording, record: FaultRecord, hit: StepHit): string {
 
 /** The links of a shrunk fault say more than its nodes. */
 function placedName(run: Recording, fault: FaultRecord): string {
-  const links = listedLinks(run, fault)?.map((link) => link.join(' → '));
+  const links = listedLinks(run, fault)?.flatMap(([from, to], i, all) => {
+    const reverse = all.findIndex((link) => link[0] === to && link[1] === from);
+    return reverse >= 0 && reverse < i ? [] : `${from} ${reverse < 0 ? '→' : '↔'} ${to}`;
+  });
   const places =
     links === undefined ? fault.nodes : links.length > LINKS_MAX ? [`${links.length} links`] : links;
   const preposition = isFaultOfKind(fault, 'kill', 'power', 'restart', 'pause', 'partition') ? 'of' : 'on';

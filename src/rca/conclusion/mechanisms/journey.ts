@@ -1,10 +1,19 @@
 /** How far the data of a write came, and how far that of a comparable write that went well did. */
-import { appliedAt, type Call, isApplied, isSameData, isTroubled, mayHaveApplied, NEVER } from './calls.ts';
+import {
+  appliedAt,
+  type Call,
+  decidingCall,
+  isApplied,
+  isSameData,
+  isTroubled,
+  mayHaveApplied,
+  NEVER,
+} from './calls.ts';
 import type { CauseEvent } from './diagnosis.ts';
-import { eventAt } from './events.ts';
+import { callEvent, eventAt, type Optional, responseEvent } from './events.ts';
 import { callQuote } from './labels.ts';
 import type { Recording, Request } from './recording.ts';
-import { hasWord, isObserved, mentions, type Suspect, trailOf } from './suspects.ts';
+import { hasWord, isObserved, mayBeMissed, mentions, type Suspect, trailOf } from './suspects.ts';
 
 export interface Journey extends Suspect {
   /** The calls that carried the data onward, in the order in which their peers got or answered them. */
@@ -85,6 +94,24 @@ export function usualOperation(
     if (samples.length > 0) return samples.sort((a, b) => variety(b) - variety(a))[0];
   }
   return undefined;
+}
+
+/** Whether some effect of the operation was due, and had not reached the observer's data. */
+export function isIncomplete(journey: Journey): boolean {
+  if (journey.symptom !== 'partial') return mayBeMissed(journey) && journey.arrival === undefined;
+  const [effect, ...others] = journey.hops.filter((call) => isObserved(journey, call));
+  return (
+    effect !== undefined && others.length === 0 && decidingCall(effect).received < journey.observer.responded
+  );
+}
+
+/** The response, and for a client's retry also the reply that made the node regard the work as done. */
+export function responseAfter({ run, request, attempts }: Journey, call: Call): Optional[] {
+  const isRetry = attempts.some((each) => each !== request && each === run.requestOf(call));
+  const check = request.calls.findLast(
+    ({ kind, isVoid, confirmed }) => (kind === 'read' || isVoid) && confirmed < request.responded,
+  );
+  return [isRetry && check && callEvent(run, check), responseEvent(run, request)];
 }
 
 /** The first usual write that no node has even attempted for this operation. */

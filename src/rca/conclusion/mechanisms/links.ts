@@ -44,7 +44,7 @@ export function isBroken(connection: Connection): boolean {
     : ending !== 'closed' || protocol !== 'http';
 }
 
-function pendingCall({ calls }: Connection): Call | undefined {
+export function pendingCall({ calls }: Connection): Call | undefined {
   return calls.find((call) => call.confirmed === NEVER && isTroubled(call));
 }
 
@@ -114,7 +114,12 @@ export function openTransaction(run: Recording, call: Call, until: number): Caus
 
 /** What last went wrong on the link, and how far the node got in recovering. Empty if nothing went wrong. */
 export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
-  const { run, node, peer, until, connections, calls, broken } = link;
+  const { run, node, peer, until, connections, calls } = link;
+  // The node has got over an idle connection's end if it has done its work since.
+  const worked = step
+    ? -1
+    : (calls.findLast((call) => call.kind !== 'other' && !isTroubled(call))?.sent ?? -1);
+  const broken = link.broken.filter((each) => each.ended > worked || !each.isAnswered || pendingCall(each));
   const open = connections.filter(({ ended }) => ended >= until);
   const used = broken.filter((each) => each.isAnswered && each.calls.length > 0);
   const first =
@@ -123,13 +128,26 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
   const waiting = firstOf(open, pendingCall);
   const rejected = calls.findLast((call) => call.isRejected && call.sent >= (step ?? calls.at(-1)!).sent);
   const renewed = open.findLast((each) => !each.isAnswered || each.opened > (broken.at(-1)?.opened ?? NEVER));
+  const lastUse = first?.calls.at(-1)?.sent ?? -1;
+  const countBefore = connections.filter(
+    ({ opened, ended, isAnswered }) => isAnswered && opened < lastUse && ended > lastUse,
+  ).length;
+  const rejectedCount = calls.filter(
+    ({ isRejected, reply }) => isRejected && reply === rejected?.reply,
+  ).length;
   const busyCount = step === undefined && first && pendingCall(first) ? used.filter(pendingCall).length : 1;
   const events = [
     first && breakEvent(run, first, busyCount),
     attempts.length > 0 && breakEvent(run, attempts.at(-1)!, attempts.length),
-    rejected && callEvent(run, rejected),
+    rejected && callEvent(run, rejected, { count: rejectedCount }),
     renewed &&
-      eventAt(run, node, renewed.opened, { kind: 'reconnect', peer, isAnswered: renewed.isAnswered }),
+      eventAt(run, node, renewed.opened, {
+        kind: 'reconnect',
+        peer,
+        isAnswered: renewed.isAnswered,
+        countBefore,
+        countAfter: open.length,
+      }),
     waiting && callEvent(run, waiting),
   ].filter((each) => each !== undefined && each !== false);
   if (events.length === 0) return [];

@@ -470,7 +470,7 @@ describe('a stale read', () => {
       run.request('read').useConnectionsOf(pool).loseRequest('db', SELECT, 9).end();
     };
     expect(explained('read-too-low', failedQuery, () => {})).toContain(
-      `its query had not given: api's \`${SELECT}\` (app.js:9) for the read (op 2) did not reach db`,
+      `the result of its query: api's \`${SELECT}\` (app.js:9) for the read (op 2) did not reach db`,
     );
     expect(explained('read-too-low', add, fromDb)).toMatch(NO_CLAIM);
   });

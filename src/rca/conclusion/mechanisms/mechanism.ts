@@ -16,13 +16,14 @@ import type { CauseEvent, Diagnosis } from './diagnosis.ts';
 import { datedLabel } from './fault-labels.ts';
 import { firstOf, type Journey, journeyOf, type Usual, usualOperation } from './journey.ts';
 import { type RecordedRun, Recording, type Request } from './recording.ts';
-import { acknowledged, applied, committed, finished, handed, sent } from './stages/delivery.ts';
+import { acknowledged, applied, committed, sent } from './stages/delivery.ts';
 import { durable, restored } from './stages/durability.ts';
 import { handled } from './stages/exit.ts';
 import { observed, returned } from './stages/observation.ts';
 import { repeated } from './stages/repetition.ts';
 import { checked, retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
+import { finished, handed } from './stages/work.ts';
 import { lastObserver, suspectsOf } from './suspects.ts';
 
 export interface MechanismInput extends Omit<RecordedRun, 'actions'> {

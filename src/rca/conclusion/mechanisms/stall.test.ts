@@ -59,6 +59,13 @@ describe('an outage', () => {
     expect(explained((run) => [leak(run), leak(run)])).toMatchSnapshot();
   });
 
+  it('is traced to the worker for which the requests wait', () => {
+    const script = (run) => run.task('worker').loseRequest('redis', 'BLPOP jobs 0', 5);
+    expect(explained(script, (add) => add.call('redis', 'RPUSH jobs 1', '1'))).toMatch(
+      /^A worker stopped receiving work: worker's `BLPOP/,
+    );
+  });
+
   it('names a setting that the node did not repeat on its new connection', () => {
     const script = (run) =>
       run.task('api').call('db', 'SET search_path TO app', 'SET', 2).loseRequest('db', 'SELECT 1');
@@ -96,6 +103,21 @@ describe('a lost job', () => {
     expect(explained(work)).toMatchSnapshot();
   });
 
+  it('does not say that a worker reconnected if only another of its connections came back', () => {
+    const work = (worker, run) => {
+      const other = run.task('worker').call('redis', 'PING', 'PONG');
+      worker.call('redis', 'PING', 'PONG').loseRequest('redis', 'BLPOP jobs 0', 5);
+      other.loseRequest('redis', 'PING').call('redis', 'PING', 'PONG');
+    };
+    expect(explained(work)).toContain('got back only 1 of its 2 connections to redis');
+  });
+
+  it('is traced to a worker that hangs before it has asked for work', () => {
+    expect(explained((worker) => worker.send('redis', 'HELLO 3').deliver())).toMatch(
+      /^A worker stopped .*`HELLO` got no reply/s,
+    );
+  });
+
   it('is not blamed on a worker that still polls', () => {
     const work = (worker) => {
       worker.loseRequest('redis', 'LPOP jobs');
@@ -115,4 +137,15 @@ it('traces an exit to a broken connection only if it follows at once', () => {
   };
   expect(explained(0)).toMatchSnapshot();
   expect(explained(1e9)).toBe('');
+});
+
+it('names the call at which a worker has hung since it read the job', () => {
+  const run = new ScriptedRun();
+  run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
+  run.task('worker').call('db', 'SELECT id FROM jobs', '7').send('ledger', 'GET /rates').deliver();
+  run.request('effects').call('db', 'SELECT id FROM jobs WHERE done', 'SELECT 0').end('ok', []);
+  expect(run.diagnose('lost-effect', { id: 7 })).toMatchObject({
+    name: 'endless-wait',
+    main: { text: 'GET /rates' },
+  });
 });

@@ -57,11 +57,11 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
     'out-of-order': 'The queries of one read saw different states',
   },
   returned: {
-    missing: 'A read succeeded with a result that its query had not given',
+    missing: 'A read was reported as successful without the result of its query',
     'out-of-order': 'A read was answered with the reply to another request',
   },
   resumed: {
-    missing: 'Requests no longer got as far as they had before',
+    missing: 'A node got stuck',
     repeated: 'A call kept failing',
     'out-of-order': 'Later requests were held up by a transaction that was left open',
   },
@@ -201,7 +201,10 @@ function clause(event: CauseEvent, earlier: readonly CauseEvent[]): string {
     case 'disconnect':
       return disconnectClause(event);
     case 'reconnect':
-      return `connected to ${event.peer} again${event.isAnswered ? '' : ', but never received anything on that connection'}`;
+      if (!event.isAnswered)
+        return `opened a connection to ${event.peer} on which it never received anything`;
+      if (event.countAfter >= event.countBefore) return `connected to ${event.peer} again`;
+      return `got back only ${event.countAfter} of its ${event.countBefore} connections to ${event.peer}`;
     case 'log':
       return `logged "${clipped(event.text, LOG_CHARS_MAX)}"`;
     case 'omission':
@@ -225,6 +228,7 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): str
   const owned = isRepeat ? `${statement} of ${node}${tail}` : `${node}'s ${statement}${tail}`;
   const subject = isOfCommit ? `the commit of ${owned}` : owned;
   const onPeer = previous?.peer === peer ? '' : ` on ${peer}`;
+  const inTime = event.isLate ? ' in time' : '';
   const why = obstacleText(event, count === 1 ? [] : [`${count} calls ended like this`]);
   switch (fate) {
     case 'done':
@@ -239,11 +243,11 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): str
     case 'rejected':
       return `${subject} failed with "${reply}"${why}`;
     case 'undelivered':
-      return `${subject} did not reach ${peer}${why}`;
+      return `${subject} did not reach ${peer}${inTime}${why}`;
     case 'unanswered':
-      return `${subject} got no reply${why}`;
+      return `${subject} got no reply${inTime}${why}`;
     case 'reply-lost':
-      return `${peer} ${isOfCommit ? 'committed' : 'executed'} ${owned}, but ${node} got no reply${why}`;
+      return `${peer} ${isOfCommit ? 'committed' : 'executed'} ${owned}, but ${node} got no reply${inTime}${why}`;
     case 'partial':
       return `${subject} got only a part of its reply${why}`;
     case 'rolled-back':
@@ -256,10 +260,11 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): str
 function disconnectClause(event: EventOf<'disconnect'>): string {
   const { node, peer, obstacle, count, atMs, site } = event;
   const when = `${count === 1 ? '' : `${count} times, last `}at ${moment(atMs)}`;
+  const attempt = `${node}'s attempt to connect to ${peer}${site ? ` (${site})` : ''}`;
   if (obstacle.ending !== 'refused')
-    return `${node}'s connection to ${peer} ended ${when}${obstacleText(event)}`;
+    return `${event.isAttempt ? `${attempt} failed` : `${node}'s connection to ${peer} ended`} ${when}${obstacleText(event)}`;
   const reason = obstacle.peerCrash ? `, because ${peer} was down` : '';
-  return `${node}'s attempt to connect to ${peer}${site ? ` (${site})` : ''} was refused ${when}${reason}`;
+  return `${attempt} was refused ${when}${reason}`;
 }
 
 /** Empty, or in parentheses after a space. */

@@ -1,4 +1,4 @@
-/** The stages up to a write's effect: sent, applied, committed, acknowledged, handed and finished. */
+/** The stages up to a write's effect: sent, applied, committed and acknowledged. */
 import {
   appliedAt,
   type Call,
@@ -13,19 +13,11 @@ import {
 } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, eventAt, type Optional, responseEvent } from '../events.ts';
-import { firstOf, type Journey, omittedWrite, representative, unattempted } from '../journey.ts';
-import { lastBreak, silenceAfter } from '../links.ts';
-import { hasTaken, hasWord, isObserved, mayBeMissed } from '../suspects.ts';
-import { stalledWorker } from './stall.ts';
-
-/** Whether some effect of the operation was due, and had not reached the observer's data. */
-function isIncomplete(journey: Journey): boolean {
-  if (journey.symptom !== 'partial') return mayBeMissed(journey) && journey.arrival === undefined;
-  const [effect, ...others] = journey.hops.filter((call) => isObserved(journey, call));
-  return (
-    effect !== undefined && others.length === 0 && decidingCall(effect).received < journey.observer.responded
-  );
-}
+import { firstOf, isIncomplete, type Journey, omittedWrite, responseAfter } from '../journey.ts';
+import { silenceAfter } from '../links.ts';
+import type { Recording } from '../recording.ts';
+import { isObserved, mayBeMissed } from '../suspects.ts';
+import { handed } from './work.ts';
 
 /** The request was acknowledged although nothing that may carry its data had left the node. */
 export function sent(journey: Journey): Diagnosis | undefined {
@@ -128,7 +120,30 @@ export function committed(journey: Journey): Diagnosis | undefined {
       responseEvent(run, request),
     ];
   });
-  return events && diagnosis(['committed', 'out-of-order'], request, events);
+  if (events === undefined) return undefined;
+  const origin = firstOf(writes, (write) => abandonment(run, write)) ?? [];
+  // The origin of the sharing says more than the response of a request that only suffered from it.
+  const own = origin.length === 0 ? events : events.slice(0, 2);
+  return diagnosis(['committed', 'out-of-order'], request, [...own, ...origin]);
+}
+
+/** An earlier request gave up in the middle of a transaction on the connection of this write. */
+function abandonment(run: Recording, write: Call): Optional[] | undefined {
+  const earlier = run.connections
+    .get(write.connection)!
+    .calls.filter(({ sent, operation }) => sent < write.sent && operation !== write.operation);
+  return firstOf(earlier.toReversed(), (call) => {
+    const request = run.requestOf(call);
+    if (
+      request === undefined ||
+      request.outcome === 'ok' ||
+      !call.transaction ||
+      call.confirmed < request.responded ||
+      request.responded > write.sent
+    )
+      return undefined;
+    return [callEvent(run, call, { asOf: request.responded }), responseEvent(run, request)];
+  });
 }
 
 /** A write that the data needed was attempted, but did not take effect in time. */
@@ -204,15 +219,6 @@ function decisiveFailure(journey: Journey): Call | undefined {
   return real.find((call) => isObserved(journey, call)) ?? real[0] ?? failures[0];
 }
 
-/** The response, and for a client's retry also the reply that made the node regard the work as done. */
-function responseAfter({ run, request, attempts }: Journey, call: Call): Optional[] {
-  const isRetry = attempts.some((each) => each !== request && each === run.requestOf(call));
-  const check = request.calls.findLast(
-    ({ kind, isVoid, confirmed }) => (kind === 'read' || isVoid) && confirmed < request.responded,
-  );
-  return [isRetry && check && callEvent(run, check), responseEvent(run, request)];
-}
-
 /** The request was reported as failed, although its write took effect. */
 export function acknowledged(journey: Journey): Diagnosis | undefined {
   const { run, request, attempts, hops, symptom } = journey;
@@ -237,108 +243,4 @@ export function acknowledged(journey: Journey): Diagnosis | undefined {
     next && callEvent(run, next),
     responseEvent(run, request),
   ]);
-}
-
-/** The data reached a queue, and no worker got it from there. */
-export function handed(journey: Journey): Diagnosis | undefined {
-  const { run, request, attempts, observer, trail, hops, symptom } = journey;
-  if (symptom !== 'missing' || !mayBeMissed(journey)) return undefined;
-  // A published message is void if it has no subscriber.
-  const puts = trail.filter(
-    (call) =>
-      attempts.some(({ node }) => node === call.node) &&
-      call.protocol !== 'file' &&
-      (hops.includes(call) || call.isVoid),
-  );
-  if (journey.fetch !== undefined && hasWord(journey.fetch.returned ?? '', request.value)) return undefined;
-  return firstOf(puts, (put) => {
-    const skipped = skippedByCursor(journey, put);
-    if (skipped !== undefined) return diagnosis(['handed', 'out-of-order'], request, skipped);
-    const stall = isIncomplete(journey) ? stalledWorker(run, put, observer.responded) : undefined;
-    return stall && diagnosis(['handed', 'missing'], request, stall);
-  });
-}
-
-/** A poll returned a later row before this one was committed, and no later poll returned this one. */
-function skippedByCursor({ run, request }: Journey, insert: Call): Optional[] | undefined {
-  const related = run.calls.filter((call) => call.received > insert.received && isSameData(call, insert));
-  const polls = related.filter(
-    (call) => call.kind === 'read' && call.rows && run.requestOf(call)?.node !== call.node,
-  );
-  const poll = polls.findLast(({ received, rows }) => received < appliedAt(insert) && rows?.length);
-  const later = polls.filter(({ sent }) => sent > (poll?.confirmed ?? NEVER));
-  const overtaker = poll && related.findLast((call) => appliedAt(call) < poll.answered);
-  const next = later.find(({ received }) => received > appliedAt(insert));
-  if (
-    !overtaker ||
-    !next ||
-    later.some(({ returned, isDataCut }) => isDataCut || hasWord(returned!, request.value))
-  )
-    return undefined;
-  return [next, overtaker, poll, insert].map((call) => callEvent(run, call));
-}
-
-/** A node had the data and had begun the work, but did not attempt the next write. */
-export function finished(journey: Journey): Diagnosis | undefined {
-  const { run, request, observer, trail, hops, symptom } = journey;
-  const writes = hops.filter(({ kind }) => kind === 'write');
-  const take = journey.fetch;
-  const isOfTaker = ({ node, sent }: Call): boolean =>
-    take === undefined || (node === take.node && sent >= take.sent);
-  const last =
-    symptom === 'partial' ? writes.find((call) => isObserved(journey, call)) : writes.findLast(isOfTaker);
-  if (!isIncomplete(journey) || last === undefined) return undefined;
-  // A script that took other work got this request as an argument, and so may have finished it.
-  if (take?.script && !hasTaken(take, request.value)) return undefined;
-  // The worker has passed the data on to another queue.
-  if (take !== undefined && last.change === 'adds' && symptom !== 'partial') return undefined;
-  const { node, answered } = decidingCall(last);
-  const owner = run.requestOf(last);
-  // A request that has responded has done all that it meant to do.
-  const end =
-    take === undefined && owner?.node === node && owner.responded > last.sent ? owner.responded : NEVER;
-  const crash = run.crashOf(node, last.sent, Math.min(end, observer.responded));
-  const until = Math.min(crash?.at ?? end, observer.responded);
-  const failed = run
-    .callsOf(node, (take ?? last).confirmed, last === take || take === undefined ? until : last.sent)
-    .find(
-      (call) =>
-        isTroubled(call, until) &&
-        call.change !== 'takes' &&
-        (trail.includes(call) || run.requestOf(call)?.node !== node),
-    );
-  const omission = omittedWrite(
-    journey,
-    node,
-    crash?.at ?? Math.min(Math.max(answered, failed?.sent ?? -1), until),
-  );
-  const isInterrupted = crash !== undefined || failed !== undefined || isTroubled(last, until);
-  // If the observer read from memory, only a comparison shows that a further write was due.
-  const isDue =
-    take !== undefined || omission !== undefined || observer.calls.some(({ kind }) => kind === 'read');
-  const isSkipped = omission !== undefined && (take !== undefined || isUsuallyAwaited(journey));
-  if (!isSkipped && !(isInterrupted && isDue)) return undefined;
-  return diagnosis(['finished', 'missing'], request, [
-    ...[
-      symptom === 'partial' || take ? last : representative(journey, last),
-      take,
-      crash ? undefined : failed,
-    ].map((call) => call && callEvent(run, call, { asOf: crash ? NEVER : until })),
-    crashEvent(run, crash),
-    omission,
-    !isInterrupted && lastBreak(run, node, unattempted(journey)!.peer, answered),
-    ...(request.responded > last.sent && take === undefined ? responseAfter(journey, last) : []),
-  ]);
-}
-
-/** Whether a usual request waits for a write that this one lacks. A program may alternate between files. */
-function isUsuallyAwaited({ usual, trail }: Journey): boolean {
-  const { calls, request } = usual!;
-  return calls.some(
-    (call) =>
-      appliedAt(call) < request.responded &&
-      !trail.some(
-        ({ shape, protocol }) => shape === call.shape || (protocol === 'file' && call.protocol === 'file'),
-      ),
-  );
 }

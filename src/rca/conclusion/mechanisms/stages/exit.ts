@@ -2,7 +2,7 @@
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, fileEvent } from '../events.ts';
 import { erases, followedCopy } from '../file-copies.ts';
-import { breakEvent, isBroken } from '../links.ts';
+import { breakEvent, isBroken, pendingCall } from '../links.ts';
 import type { Crash, Recording } from '../recording.ts';
 import { brokenRewrite } from './durability.ts';
 
@@ -13,7 +13,11 @@ export function handled(run: Recording, exit: Crash): Diagnosis | undefined {
   const { node, at } = exit;
   const isRecent = (moment: number): boolean => moment < at && run.msAt(at) - run.msAt(moment) <= REACTION_MS;
   const broken = [...run.connections.values()].filter(
-    (each) => each.node === node && isRecent(each.ended) && each.ending !== 'abandoned' && isBroken(each),
+    (each) =>
+      each.node === node &&
+      isRecent(each.ended) &&
+      (each.ending !== 'abandoned' || pendingCall(each)) &&
+      isBroken(each),
   );
   const rejected = run.callsOf(node, -1, at).findLast((call) => call.isRejected && isRecent(call.confirmed));
   const inputs = [

@@ -86,7 +86,7 @@ export function returned(run: Recording, observer: Request, usual: Usual | undef
   if (origin.length === 0 && source === undefined) return undefined;
   return diagnosis(['returned', source ? 'out-of-order' : 'missing'], observer, [
     ...origin,
-    ...(lacksReply ? own.slice(1) : own),
+    ...(lacksReply || origin.length > 1 ? own.slice(1) : own),
     source && replyEvent(run, source),
   ]);
 }

@@ -2,11 +2,11 @@
 import { isFaultOfKind } from '../../../../core/faults/fault-kind.ts';
 import { appliedAt, type Call, isApplied, isSameData, isWholeWrite, namesKey } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
-import { callEvent, crashEvent, diagnosis, type Optional, responseEvent } from '../events.ts';
+import { callEvent, crashEvent, diagnosis, type Optional, overlapEvent, responseEvent } from '../events.ts';
 import { basisOf, firstOf, type Journey, omittedWrite } from '../journey.ts';
 import type { Recording, Request } from '../recording.ts';
 import { keyRemoval } from '../removals.ts';
-import { isObserved, mayBeMissed, mentions } from '../suspects.ts';
+import { mayBeMissed, mentions } from '../suspects.ts';
 
 /** A write, and the call from which its task knew the state. */
 interface Update {
@@ -142,7 +142,7 @@ export function retained(journey: Journey): Diagnosis | undefined {
   const write = arrival ?? hops.at(-1);
   if (!mayBeMissed(journey) || write === undefined || write.change === 'removes' || write.change === 'takes')
     return undefined;
-  if (write.protocol === 'file' && !isObserved(journey, write)) return undefined;
+  if (write.protocol === 'file') return rewrittenFile(journey, write);
   // A worker removes the entries that it has read.
   const isConsumer = (call: Call): boolean =>
     basisOf(
@@ -190,6 +190,22 @@ export function retained(journey: Journey): Diagnosis | undefined {
       !erasure && callEvent(run, run.calls.find(({ sent }) => sent === removal.action) ?? use!),
     ])
   );
+}
+
+/** Another request wrote the whole file anew without the data, and no later write brought it back. */
+function rewrittenFile({ run, request, observer, hasId }: Journey, write: Call): Diagnosis | undefined {
+  const later = run
+    .callsOf(write.node, write.sent, observer.received)
+    .filter((call) => call.protocol === 'file' && isApplied(call));
+  if (!hasId || later.some((call) => call.isDataCut || mentions(call, request.value))) return undefined;
+  const rewrite = later.find((call) => isSameData(call, write) && call.change === 'replaces');
+  if (rewrite === undefined) return undefined;
+  const overlap = overlapEvent(run, request, run.requestOf(rewrite));
+  return diagnosis(['retained', 'missing'], request, [
+    callEvent(run, rewrite),
+    callEvent(run, write),
+    overlap,
+  ]);
 }
 
 /** Under a clock fault, the write got a lower timestamp than one that had completed before it. */

@@ -1,7 +1,7 @@
 /** Compares what a node did before a disturbance with what it did afterwards. */
 import { type Call, fateAt, isApplied, isSameData, isTroubled, NEVER, namesKey } from '../calls.ts';
 import type { CauseEvent, Diagnosis } from '../diagnosis.ts';
-import { callEvent, diagnosis, eventAt, type Optional, responseEvent } from '../events.ts';
+import { callEvent, diagnosis, eventAt, type Optional, overlapEvent, responseEvent } from '../events.ts';
 import { firstOf, type Usual } from '../journey.ts';
 import { callQuote } from '../labels.ts';
 import {
@@ -12,6 +12,7 @@ import {
   linkOf,
   newLogLine,
   openTransaction,
+  pendingCall,
 } from '../links.ts';
 import type { Recording, Request } from '../recording.ts';
 
@@ -28,6 +29,12 @@ export function resumed(run: Recording, request: Request, usual: Usual | undefin
   if (failed !== undefined)
     return failingCall(linkOf(run, failed.node, failed.peer, failed.sent), failed, request);
   const { node, f, received } = request;
+  // The request may wait for a worker behind a queue or a broker.
+  const puts = own.filter(
+    (call) => call.node === node && (call.protocol === 'other' || call.kind === 'write'),
+  );
+  const worker = firstOf(puts, (put) => stalledWorker(run, put, request.responded));
+  if (worker !== undefined) return diagnosis(['handed', 'missing'], undefined, worker);
   const earlier = {
     run,
     calls: run.callsOf(node, -1, received).filter((call) => run.requestOf(call)?.f === f),
@@ -77,9 +84,15 @@ function lastWork(link: Link, before: number): CauseEvent[] {
     .callsOf(node, run.lifeStart(node, before), before)
     .findLast((call) => run.requestOf(call) !== undefined);
   if (last === undefined) return [];
+  const request = run.requestOf(last)!;
+  const overlap = firstOf(
+    run.requests.filter(({ received }) => received < request.received).reverse(),
+    (other) => overlapEvent(run, other, request),
+  );
   return [
     callEvent(run, last),
-    responseEvent(run, run.requestOf(last)!) ?? [],
+    overlap ?? [],
+    responseEvent(run, request) ?? [],
     newLogLine(link, last.sent),
   ].flat();
 }
@@ -183,9 +196,15 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
         Number(!isApplied(call)) +
         (call.protocol === 'other' ? 1 / call.text.length : 0);
       const step = stopped.sort((a, b) => rank(a) - rank(b) || a.sent - b.sent).at(-1);
-      const events = step === undefined ? [] : disturbance(link, step);
+      const waiting = link.connections.find(
+        (each) => each.ended > until && pendingCall(each)?.kind === 'other',
+      );
+      // A worker may hang in its handshake, before it has asked for any work.
+      if (step === undefined)
+        return waiting && link.node !== put.node ? disturbance(link, undefined) : undefined;
+      const events = disturbance(link, step);
       if (events.length === 0) return undefined;
-      return [...events, omissionOf(link, step!, Math.max(step!.sent, ...events.map(({ at }) => at)))];
+      return [...events, omissionOf(link, step, Math.max(step.sent, ...events.map(({ at }) => at)))];
     },
   );
 }

@@ -1,0 +1,142 @@
+/** The stages of work that takes several steps: handed to a worker, and finished. */
+import { appliedAt, type Call, decidingCall, isSameData, isTroubled, NEVER } from '../calls.ts';
+import type { Diagnosis } from '../diagnosis.ts';
+import { callEvent, crashEvent, diagnosis, type Optional } from '../events.ts';
+import {
+  firstOf,
+  isIncomplete,
+  type Journey,
+  omittedWrite,
+  representative,
+  responseAfter,
+  unattempted,
+} from '../journey.ts';
+import { lastBreak } from '../links.ts';
+import { hasTaken, hasWord, isObserved, mayBeMissed } from '../suspects.ts';
+import { stalledWorker } from './stall.ts';
+
+/** The data reached a queue, and no worker got it from there. */
+export function handed(journey: Journey): Diagnosis | undefined {
+  const { run, request, attempts, observer, trail, hops, symptom } = journey;
+  if (symptom !== 'missing' || !mayBeMissed(journey)) return undefined;
+  // A published message is void if it has no subscriber.
+  const puts = trail.filter(
+    (call) =>
+      attempts.some(({ node }) => node === call.node) &&
+      call.protocol !== 'file' &&
+      (hops.includes(call) || call.isVoid),
+  );
+  if (journey.fetch !== undefined && hasWord(journey.fetch.returned ?? '', request.value)) return undefined;
+  return firstOf(puts, (put) => {
+    const skipped = skippedByCursor(journey, put);
+    if (skipped !== undefined) return diagnosis(['handed', 'out-of-order'], request, skipped);
+    // A job and its result may be in one table, so the data may seem to have arrived.
+    const isWaiting = isIncomplete(journey) || hops.every((call) => puts.includes(call));
+    const stall = isWaiting ? stalledWorker(run, put, observer.responded) : undefined;
+    return stall && diagnosis(['handed', 'missing'], request, stall);
+  });
+}
+
+/** A poll returned a later row before this one was committed, and no later poll returned this one. */
+function skippedByCursor({ run, request }: Journey, insert: Call): Optional[] | undefined {
+  const related = run.calls.filter((call) => call.received > insert.received && isSameData(call, insert));
+  const polls = related.filter(
+    (call) => call.kind === 'read' && call.rows && run.requestOf(call)?.node !== call.node,
+  );
+  const poll = polls.findLast(({ received, rows }) => received < appliedAt(insert) && rows?.length);
+  const later = polls.filter(({ sent }) => sent > (poll?.confirmed ?? NEVER));
+  const overtaker = poll && related.findLast((call) => appliedAt(call) < poll.answered);
+  const next = later.find(({ received }) => received > appliedAt(insert));
+  if (
+    !overtaker ||
+    !next ||
+    later.some(({ returned, isDataCut }) => isDataCut || hasWord(returned!, request.value))
+  )
+    return undefined;
+  return [next, overtaker, poll, insert].map((call) => callEvent(run, call));
+}
+
+/** A node had the data and had begun the work, but did not attempt the next write. */
+export function finished(journey: Journey): Diagnosis | undefined {
+  const { run, request, observer, trail, hops, symptom } = journey;
+  const writes = hops.filter(({ kind }) => kind === 'write');
+  const take = journey.fetch;
+  const isOfTaker = ({ node, sent }: Call): boolean =>
+    take === undefined || (node === take.node && sent >= take.sent);
+  const last =
+    symptom === 'partial' ? writes.find((call) => isObserved(journey, call)) : writes.findLast(isOfTaker);
+  if (last === undefined) return hungWorker(journey);
+  if (!isIncomplete(journey)) return undefined;
+  // A script that took other work got this request as an argument, and so may have finished it.
+  if (take?.script && !hasTaken(take, request.value)) return undefined;
+  // The worker has passed the data on to another queue.
+  if (take !== undefined && last.change === 'adds' && symptom !== 'partial') return undefined;
+  const { node, answered } = decidingCall(last);
+  const owner = run.requestOf(last);
+  // A request that has responded has done all that it meant to do.
+  const end =
+    take === undefined && owner?.node === node && owner.responded > last.sent ? owner.responded : NEVER;
+  const crash = run.crashOf(node, last.sent, Math.min(end, observer.responded));
+  const until = Math.min(crash?.at ?? end, observer.responded);
+  const failed = run
+    .callsOf(node, (take ?? last).confirmed, last === take || take === undefined ? until : last.sent)
+    .find(
+      (call) =>
+        isTroubled(call, until) &&
+        call.change !== 'takes' &&
+        (trail.includes(call) || run.requestOf(call)?.node !== node),
+    );
+  const omission = omittedWrite(
+    journey,
+    node,
+    crash?.at ?? Math.min(Math.max(answered, failed?.sent ?? -1), until),
+  );
+  const isInterrupted = crash !== undefined || failed !== undefined || isTroubled(last, until);
+  // If the observer read from memory, only a comparison shows that a further write was due.
+  const isDue =
+    take !== undefined || omission !== undefined || observer.calls.some(({ kind }) => kind === 'read');
+  const isSkipped = omission !== undefined && (take !== undefined || isUsuallyAwaited(journey));
+  if (!isSkipped && !(isInterrupted && isDue)) return undefined;
+  return diagnosis(['finished', 'missing'], request, [
+    ...[
+      symptom === 'partial' || take ? last : representative(journey, last),
+      take,
+      crash ? undefined : failed,
+    ].map((call) => call && callEvent(run, call, { asOf: crash ? NEVER : until })),
+    crashEvent(run, crash),
+    omission,
+    !isInterrupted && lastBreak(run, node, unattempted(journey)!.peer, answered),
+    ...(request.responded > last.sent && take === undefined ? responseAfter(journey, last) : []),
+  ]);
+}
+
+/** Whether a usual request waits for a write that this one lacks. A program may alternate between files. */
+function isUsuallyAwaited({ usual, trail }: Journey): boolean {
+  const { calls, request } = usual!;
+  return calls.some(
+    (call) =>
+      appliedAt(call) < request.responded &&
+      !trail.some(
+        ({ shape, protocol }) => shape === call.shape || (protocol === 'file' && call.protocol === 'file'),
+      ),
+  );
+}
+
+/** A worker had read the job, and its last call of the run never ended. */
+function hungWorker(journey: Journey): Diagnosis | undefined {
+  const { run, request, observer, fetch } = journey;
+  if (fetch === undefined || !mayBeMissed(journey)) return undefined;
+  const last = run.callsOf(fetch.node, fetch.confirmed, observer.responded).at(-1);
+  if (
+    last === undefined ||
+    last.sent > observer.received ||
+    last.confirmed !== NEVER ||
+    last.closing ||
+    !isTroubled(last)
+  )
+    return undefined;
+  return {
+    ...diagnosis(['finished', 'missing'], request, [callEvent(run, last), callEvent(run, fetch)]),
+    name: 'endless-wait',
+  };
+}
