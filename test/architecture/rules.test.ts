@@ -44,6 +44,8 @@ describe('layers', () => {
     ['src/sim/kernel/x.ts', '../../runtimes/node/x.ts', 'src/runtimes/node/x.ts', 'may not import node'],
     ['src/sim/kernel/x.ts', '../../env/env.ts', 'src/env/env.ts', 'kernel may not import env'],
     ['src/sim/x.ts', './kernel/x.ts', 'src/sim/kernel/x.ts', 'sim may not import kernel'],
+    ['src/deployments/kubernetes/x.ts', '../compose/x.ts', 'src/deployments/compose/x.ts', 'as a driver'],
+    ['src/deployments/project/x.ts', '../sim.ts', 'src/deployments/sim.ts', 'not import deployments/sim'],
     ['src/store/x.ts', '../run.ts', 'src/run.ts', 'store may not import run'],
     ['src/rca/shrink.ts', '../run/verify.ts', 'src/run/verify.ts', 'rca may not import run'],
     ['src/run/analysis.ts', '../cli/main.ts', 'src/cli/main.ts', 'run may not import cli'],

@@ -13,7 +13,7 @@ import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.t
 import { Egress } from '../project/egress.ts';
 import { PublishedPorts } from '../project/published-ports.ts';
 import { QuietPeriods, quietRequestIn } from '../project/quiet-periods.ts';
-import { projectStartTimeoutS, SETUP_COMPLETE, serviceWording, untilPortsOpen } from '../project/startup.ts';
+import { ProjectStartup, projectStartTimeoutS } from '../project/startup.ts';
 import { type CommandClients, commandClients, sparedOf } from '../project/test-commands/command-clients.ts';
 import { ServiceProber } from '../project/test-commands/service-prober.ts';
 import { ExistingTests } from '../server/existing-tests.ts';
@@ -29,9 +29,9 @@ import { OutsideHosts } from './outside-hosts.ts';
 import { outputDirectory } from './project.ts';
 import { RunningProject } from './running-project.ts';
 import { ServiceNode } from './service-node.ts';
-import { awaitedBy, jobsOf, mayFinish, neededBy } from './service-roles.ts';
+import { awaitedBy, jobsOf, neededBy, serviceRole } from './service-roles.ts';
 import { composeTarget, type Stack } from './stack.ts';
-import { untilReady } from './startup.ts';
+import { engineStartup } from './startup.ts';
 import { EngineCommands, findCommands } from './test-commands/engine-commands.ts';
 
 /** Any number works: each sidecar has its own network namespace. */
@@ -54,7 +54,7 @@ export class ComposeBackend implements NodeBackend {
   /** The services that run to completion during startup. Those that a setting names are nodes too. */
   readonly #jobs: readonly string[];
   readonly #upgrades: ServiceUpgrades;
-  #isSetUp: boolean;
+  readonly #startup: ProjectStartup;
   readonly #quiet = new QuietPeriods(() => {
     for (const id of this.nodes.keys()) this.#events.onSpared(id);
   });
@@ -77,11 +77,11 @@ export class ComposeBackend implements NodeBackend {
       const found = destinationAt(address, this.#subnets);
       return found.kind === 'inside' ? found : { ...found, ...(await hosts.locate(pod, address)) };
     });
-    this.#isSetUp = spec.settings.waitForSetup !== 'yes';
+    this.#startup = new ProjectStartup(spec);
     this.#events = {
       ...spec.events,
       onLog: (id, text) => {
-        this.#isSetUp ||= SETUP_COMPLETE.test(text);
+        this.#startup.onLog(text);
         spec.events.onLog(id, text);
         this.#serviceFaults.onLog(id, text);
         const request = quietRequestIn(text);
@@ -193,11 +193,9 @@ export class ComposeBackend implements NodeBackend {
         ? new PublishedPorts(service.ports ?? [], (queries) => agent.call('portStates', queries), isProbed)
         : undefined;
     const node = new ServiceNode({
-      ...{ replica, service, container, info, agent, events, awaited, ports, isSpared },
+      ...{ replica, service, container, info, agent, events, awaited, ports },
       needs: neededBy(service, this.#stack),
-      mayFinish: mayFinish(service, { isJob, hasCommands, hasHealthCheck }),
-      // `restart: "no"` proves nothing: it is the default, and workers have it too.
-      isOneShot: isJob,
+      role: serviceRole(service, { isJob, isSpared, hasCommands, hasHealthCheck }),
       project: { start: () => this.#start(), halt: () => this.#halt() },
       quiet: this.#quiet,
       isAloneInPod: this.#stack.replicas.every(
@@ -285,19 +283,22 @@ export class ComposeBackend implements NodeBackend {
   }
 
   async #startServices(): Promise<void> {
-    this.#spec.onPhase?.('starting the services');
-    await untilReady({
-      nodes: [...this.#containers.values()],
-      jobs: this.#jobs,
+    this.#startup.showProgress();
+    const driver = engineStartup({
+      containers: [...this.#containers.values()],
       up: this.#project.startServices(),
-      timeoutS: projectStartTimeoutS(this.#spec),
-      timeoutName: serviceWording(this.#spec).timeoutName,
-      isSetUp: () => this.#isSetUp,
       signal: this.#project.signal,
-    }).finally(() => this.#serviceFaults.checkClashes());
-    await Promise.all([...this.nodes.values()].map((node) => node.onReady()));
-    await this.#serviceFaults.checkClocks();
-    await untilPortsOpen([...this.nodes.values()], this.#project.signal);
+      onReady: async () => {
+        this.#serviceFaults.checkClashes();
+        await Promise.all([...this.nodes.values()].map((node) => node.onReady()));
+        await this.#serviceFaults.checkClocks();
+      },
+    });
+    await this.#startup.run(driver).catch((error: unknown) => {
+      // A clash explains a failed start better than the service's exit does.
+      this.#serviceFaults.checkClashes();
+      throw error;
+    });
   }
 
   /** Before the services are stopped, nothing may start them or run in them any more. */

@@ -1,12 +1,16 @@
 /** The container of one replica. The engine kills, restarts, pauses and resumes it. */
+
 import type { Container, ContainerInspectInfo } from 'dockerode';
 import type { NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { RestartPolicy } from '../../target/server-target.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import type { BackendEvents, ManagedNode } from '../linux/backend.ts';
+import { exitOutcome } from '../project/exits.ts';
+import { serviceHealth } from '../project/health.ts';
 import type { PublishedPorts } from '../project/published-ports.ts';
 import type { QuietPeriods } from '../project/quiet-periods.ts';
 import { ContainerLog } from './container-log.ts';
@@ -15,13 +19,11 @@ import type { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
 import { type ComposeHook, type ComposeService, type Replica, unescaped } from './model.ts';
 import type { SidecarAgent } from './network.ts';
-import { givenUpText, jobHint } from './service-roles.ts';
+import { givenUpText, jobHint, type ServiceRole } from './service-roles.ts';
 import { stopContainer } from './stop-container.ts';
 
 /** The engine's response if a container is not running, or is restarting. */
 const CONFLICT = 409;
-/** The exit code after SIGKILL. */
-const KILLED = 137;
 /** How long a restart waits for a `post_start` hook. */
 const HOOK_MS_MAX = 30_000;
 
@@ -38,12 +40,7 @@ export interface ServiceNodeOptions {
   readonly needs: readonly NodeId[];
   /** Set if its ports are probed in place of a health check. */
   readonly ports: PublishedPorts | undefined;
-  /** Nemeses must not select it. */
-  readonly isSpared: boolean;
-  /** An exit with code 0 is not a crash, because it may be a one-shot service. */
-  readonly mayFinish: boolean;
-  /** The user has said that it is one. */
-  readonly isOneShot: boolean;
+  readonly role: ServiceRole;
   /** The first start and the last stop are those of the whole project. */
   readonly project: { start(): Promise<void>; halt(): Promise<void> };
   readonly quiet: QuietPeriods;
@@ -102,7 +99,7 @@ export class ServiceNode implements ManagedNode {
 
   get view(): NodeView {
     const { id } = this;
-    const isSpared = this.#options.isSpared || this.hasFinished;
+    const isSpared = this.role.isSpared || this.hasFinished;
     return { id, state: this.#state, role: 'unknown', ...(isSpared && { isSpared: true }) };
   }
 
@@ -112,7 +109,7 @@ export class ServiceNode implements ManagedNode {
 
   /** Compose restarts it in order, but the engine applies a restart policy regardless of dependencies. */
   get after(): readonly NodeId[] {
-    return this.#restartsAfter(KILLED) ? [] : this.#options.awaited;
+    return this.#restartPolicy === 'no' ? this.#options.awaited : [];
   }
 
   get needs(): readonly NodeId[] {
@@ -127,8 +124,12 @@ export class ServiceNode implements ManagedNode {
     return this.#options.info.Id;
   }
 
-  get mayFinish(): boolean {
-    return this.#options.mayFinish;
+  get role(): ServiceRole {
+    return this.#options.role;
+  }
+
+  get isUp(): boolean {
+    return this.#state === 'up';
   }
 
   get ports(): PublishedPorts | undefined {
@@ -149,29 +150,21 @@ export class ServiceNode implements ManagedNode {
 
   /** With `trustsEngine`, the health check is skipped if the engine's latest one has passed. */
   async probe({ trustsEngine = false } = {}): Promise<NodeHealth> {
-    const health = {
-      node: this.id,
-      probe: this.#healthCheck === undefined ? 'process' : 'healthcheck',
-    } as const;
     await this.#exiting;
-    if (this.#mayHaveGivenUp) {
-      return { ...health, probe: 'exit', inconclusive: givenUpText(this.replica, this.log.lastLines) };
-    }
-    if (this.hasFinished) return { ...health, probe: 'exit' };
-    const { Running, Paused, Restarting, ExitCode, Health } = await this.state();
-    if (Restarting || !Running) {
-      const what = Restarting ? 'keeps exiting and being restarted' : 'is not running';
-      return { ...health, problem: `${what} (exit code ${ExitCode}; ${this.log.lastLines})` };
-    }
-    if (Paused) return { ...health, problem: 'is paused' };
-    if (trustsEngine && Health?.Status === 'healthy' && Health.FailingStreak === 0) return health;
-    const ports = this.#healthCheck === undefined ? this.ports : undefined;
-    const problem = await (this.#healthCheck?.run() ?? ports?.probe());
-    return {
-      ...health,
-      ...(ports?.haveListened && { probe: 'port' }),
-      ...(problem !== undefined && { problem }),
-    };
+    const state = this.hasFinished ? undefined : await this.state();
+    const hasPassed = trustsEngine && state?.Health?.Status === 'healthy' && state.Health.FailingStreak === 0;
+    const check = this.#healthCheck;
+    return serviceHealth(this, {
+      givenUp: this.#mayHaveGivenUp ? givenUpText(this.replica, this.log.lastLines) : undefined,
+      problem: state && this.#problemIn(state),
+      healthCheck: check && (async () => (hasPassed ? undefined : check.run())),
+    });
+  }
+
+  #problemIn({ Running, Paused, Restarting, ExitCode }: ContainerInspectInfo['State']): string | undefined {
+    if (Running && !Restarting) return Paused ? 'is paused' : undefined;
+    const what = Restarting ? 'keeps exiting and being restarted' : 'is not running';
+    return `${what} (exit code ${ExitCode}; ${this.log.lastLines})`;
   }
 
   /** Startup is over; from here on an exit that no nemesis caused is reported. */
@@ -196,20 +189,22 @@ export class ServiceNode implements ManagedNode {
 
   async #onExit(exitCode: number): Promise<void> {
     this.incarnation++;
-    const { events, mayFinish, isOneShot, quiet } = this.#options;
-    const { hasInjected } = quiet;
+    const { events, role, quiet } = this.#options;
+    const isAfterFault = quiet.hasInjected;
     const { Running, OOMKilled } = await this.state();
     const how = `exit code ${exitCode}${OOMKilled ? ', out of memory' : ''}`;
     // A container that its restart policy will restart counts as running.
-    if (Running || this.#restartsAfter(exitCode)) {
+    const restart = Running ? 'always' : this.#restartPolicy;
+    const outcome = exitOutcome(role, { isClean: exitCode === 0, restart, isAfterFault });
+    if (outcome === 'restarts') {
       events.onRestart(this.id, `${how}; ${this.log.lastLines}`);
       return;
     }
     if (this.#state === 'down' || this.hasFinished) return;
     this.#pid = null;
-    if (exitCode === 0 && mayFinish) {
+    if (outcome !== 'stays-down') {
       this.hasFinished = true;
-      this.#mayHaveGivenUp = hasInjected && !isOneShot;
+      this.#mayHaveGivenUp = outcome === 'may-have-given-up';
       events.onLog(this.id, JSON.stringify({ t: Date.now(), name: 'finished' }));
       return;
     }
@@ -228,13 +223,12 @@ export class ServiceNode implements ManagedNode {
     if (this.#state === 'up' && !this.hasFinished && !(await this.state()).Running) this.#state = 'down';
   }
 
-  #restartsAfter(exitCode: number): boolean {
+  /** A policy with a limit promises no restart, because the limit may have been reached. */
+  get #restartPolicy(): RestartPolicy {
     const { Name: policy = '', MaximumRetryCount: limit = 0 } =
       this.#options.info.HostConfig.RestartPolicy ?? {};
-    return (
-      ['always', 'unless-stopped'].includes(policy) ||
-      (policy === 'on-failure' && exitCode !== 0 && limit === 0)
-    );
+    if (policy === 'always' || policy === 'unless-stopped') return 'always';
+    return policy === 'on-failure' && limit === 0 ? policy : 'no';
   }
 
   /** Does not wait for the health check: the services that it depends on may be down. */

@@ -1,8 +1,10 @@
 /** What each service is to a run, on an engine and in the simulator: a job, a tester, or a dependency. */
+
 import { BadInputError } from '../../core/errors.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import type { ExitRole } from '../project/exits.ts';
 import { listIn } from './isolation/sharing.ts';
 import type { ComposeService, Replica } from './model.ts';
 import type { Stack } from './stack.ts';
@@ -17,16 +19,22 @@ export function jobsOf({ settings }: ClusterSpec, { replicas }: Stack): string[]
   return [...named, ...replicas.flatMap(({ service, isJob }) => (isJob ? [service] : []))];
 }
 
-/** Whether an exit with code 0 is no crash: the service is a job, or nothing shows that it is a server. */
-export function mayFinish(
+export interface ServiceRole extends ExitRole {
+  /** Nemeses must not select the service. */
+  readonly isSpared: boolean;
+}
+
+/**
+ * A service may finish if it is a job, or if nothing shows that it is a server. `restart: "no"` does not make
+ * it a one-shot service: that is the default, and workers have it too.
+ */
+export function serviceRole(
   { ports }: ComposeService,
-  {
-    isJob,
-    hasCommands,
-    hasHealthCheck,
-  }: Readonly<Record<'isJob' | 'hasCommands' | 'hasHealthCheck', boolean>>,
-): boolean {
-  return isJob || !(hasCommands || hasHealthCheck || ports !== undefined);
+  facts: Readonly<Record<'isJob' | 'isSpared' | 'hasCommands' | 'hasHealthCheck', boolean>>,
+): ServiceRole {
+  const { isJob, isSpared, hasCommands, hasHealthCheck } = facts;
+  const isServer = hasCommands || hasHealthCheck || ports !== undefined;
+  return { isSpared, isOneShot: isJob, mayFinish: isJob || !isServer };
 }
 
 export function jobHint({ service }: Replica): string {

@@ -1,24 +1,24 @@
 import { expect, it } from 'vitest';
-import { untilReady } from './startup.ts';
+import { engineStartup } from './startup.ts';
+
+function pendingAmong(states) {
+  const containers = Object.entries(states).map(([id, state]) => ({
+    id,
+    role: {},
+    state: async () => state,
+    log: { catchUp: async () => {}, lastLines: 'it logged nothing' },
+  }));
+  return engineStartup({ containers, up: Promise.resolve(), signal: new AbortController().signal }).pending();
+}
 
 it('gives up on an unhealthy service at once, and advises the limits of its health check', async () => {
-  const node = {
-    id: 'api',
-    replica: { service: 'api' },
-    state: async () => ({ Status: 'running', Health: { Status: 'unhealthy' } }),
-    log: { catchUp: async () => {}, lastLines: 'it logged nothing' },
-  };
-  const { signal } = new AbortController();
-  const startup = { nodes: [node], jobs: [], up: Promise.resolve(), timeoutS: 300, signal };
-  await expect(untilReady({ ...startup, isSetUp: () => true })).rejects.toThrow(
+  await expect(pendingAmong({ api: { Status: 'running', Health: { Status: 'unhealthy' } } })).rejects.toThrow(
     /^service "api" is unhealthy; it logged nothing; .*`start_period` or `retries`/,
   );
 });
 
-it('a timeout names the option that is in force', async () => {
-  const { signal } = new AbortController();
-  const startup = { nodes: [], jobs: [], up: Promise.resolve(), isSetUp: () => false, signal };
-  await expect(untilReady({ ...startup, timeoutS: -1, timeoutName: '--start-timeout' })).rejects.toThrow(
-    's (--start-timeout): no service has reported',
-  );
+it('names the slow service, and not one that waits for it', async () => {
+  const db = { Status: 'running', Health: { Status: 'starting' } };
+  const describe = await pendingAmong({ api: { Status: 'created' }, db });
+  expect(await describe()).toBe('service "db" is not healthy yet; it logged nothing');
 });

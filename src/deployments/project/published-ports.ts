@@ -4,8 +4,6 @@
  */
 import type { PortQuery, PortState } from './sidecar/protocol.ts';
 
-/** How long a start waits for the ports of a service without a health check. */
-export const PORTS_MS_MAX = 10_000;
 /** Other ports get no request unless the file says so, because HTTP may crash other servers. */
 const HTTP_PORTS = [80, 3000, 8000, 8080];
 /** A port that has never responded in HTTP gets no more requests than this. */

@@ -9,12 +9,7 @@ import type { ServerNode } from '../../../target/server-target.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
 import { PublishedPorts } from '../../project/published-ports.ts';
 import { QuietPeriods } from '../../project/quiet-periods.ts';
-import {
-  projectStartTimeoutS,
-  SETUP_COMPLETE,
-  serviceWording,
-  untilPortsOpen,
-} from '../../project/startup.ts';
+import { ProjectStartup, projectStartTimeoutS } from '../../project/startup.ts';
 import {
   type CommandClients,
   commandClients,
@@ -43,7 +38,7 @@ import { declaredPortsOf, hasReadinessProbe } from './pod-state.ts';
 import { PodRemovals } from './removals.ts';
 import { Rollouts } from './rollouts.ts';
 import { PodSlots } from './slots.ts';
-import { untilReady } from './startup.ts';
+import { podStartup } from './startup.ts';
 import { templateOf } from './templates.ts';
 
 const NOT_LISTENING = { isListening: false, status: null } as const;
@@ -65,11 +60,11 @@ export class ManifestsBackend implements NodeBackend {
   readonly #monitor: ClusterMonitor;
   /** Aborted by a failure, by the user, and by the end of the run. Its reason is what a start throws. */
   readonly #ending: AbortController;
-  readonly #isSetUp: () => boolean;
+  readonly #startup: ProjectStartup;
   #started: Promise<void> | undefined;
 
   private constructor(
-    { spec, ending, isSetUp }: Observed,
+    { spec, ending, startup }: Observed,
     namespace: RunNamespace,
     fence: Fence,
     namespaces: readonly string[] | undefined,
@@ -87,7 +82,7 @@ export class ManifestsBackend implements NodeBackend {
     this.#namespace = namespace;
     this.#slots = slots;
     this.#ending = ending;
-    this.#isSetUp = isSetUp;
+    this.#startup = startup;
     const periods = new QuietPeriods(() => {
       for (const id of spec.nodes) events.onSpared(id);
     });
@@ -104,7 +99,7 @@ export class ManifestsBackend implements NodeBackend {
       ...parts,
       objects: this.#objects,
       timeoutS: projectStartTimeoutS(this.#spec),
-      chargedMs: () => this.#chargedMs,
+      chargedMs: () => performance.now() - this.excusedMs(),
       isObstructed: () => activity.hasNetworkFault() || slots.nodes.some((id) => stateOf(id) === 'paused'),
     });
     this.#monitor = new ClusterMonitor({
@@ -181,10 +176,6 @@ export class ManifestsBackend implements NodeBackend {
     return this.#monitor.excusedMs;
   }
 
-  get #chargedMs(): number {
-    return performance.now() - this.excusedMs();
-  }
-
   #podSpecOf(id: NodeId): PodSpec {
     const { kind, name } = this.#slots.ownerOf(id);
     return templateOf(this.#objects.find((each) => each.kind === kind && each.metadata.name === name)!)!.spec;
@@ -236,7 +227,7 @@ export class ManifestsBackend implements NodeBackend {
     spec.onPhase?.("starting the clients' relay");
     await this.#clients.connect(clusterIps, installation.imagePullSecrets);
     await this.#fence.prepare(objects, clusterIps.values(), installation.imagePullSecrets);
-    spec.onPhase?.('starting the pods');
+    this.#startup.showProgress();
     await installation.createWorkloads();
     void this.#monitor.watch(this.#ending.signal);
   }
@@ -244,16 +235,18 @@ export class ManifestsBackend implements NodeBackend {
   async #untilReady(): Promise<void> {
     const { signal } = this.#ending;
     const nodes = [...this.nodes.values()];
-    await untilReady({
-      ...{ namespace: this.#namespace, slots: this.#slots, logs: this.#logs, monitor: this.#monitor },
-      ...{ nodes, jobs: this.#application.jobs, isSetUp: this.#isSetUp, signal },
-      timeoutS: projectStartTimeoutS(this.#spec),
-      onPhase: (doing) => this.#spec.onPhase?.(doing),
-      timeoutName: serviceWording(this.#spec).timeoutName,
-      chargedMs: () => this.#chargedMs,
+    const driver = podStartup({
+      nodes,
+      signal,
+      namespace: this.#namespace,
+      slots: this.#slots,
+      logs: this.#logs,
+      monitor: this.#monitor,
+      jobs: this.#application.jobs,
+      showProgress: (awaited) => this.#startup.showProgress(awaited),
+      onReady: () => this.#findCommands(nodes.filter(({ hasFinished }) => !hasFinished)),
     });
-    await this.#findCommands(nodes.filter(({ hasFinished }) => !hasFinished));
-    await untilPortsOpen(nodes, signal);
+    await this.#startup.run(driver);
     await this.#clients.untilBalancing(signal);
     for (const node of nodes) node.onReady();
   }
@@ -315,16 +308,16 @@ async function revive(node: PodNode): Promise<void> {
 interface Observed {
   readonly spec: BackendSpec;
   readonly ending: AbortController;
-  isSetUp(): boolean;
+  readonly startup: ProjectStartup;
 }
 
 function observe(spec: BackendSpec): Observed {
   const ending = new AbortController();
-  let isSetUp = spec.settings.waitForSetup !== 'yes';
+  const startup = new ProjectStartup(spec);
   const events: BackendEvents = {
     ...spec.events,
     onLog(node, text) {
-      isSetUp ||= SETUP_COMPLETE.test(text);
+      startup.onLog(text);
       spec.events.onLog(node, text);
     },
     onFailure(error) {
@@ -337,5 +330,5 @@ function observe(spec: BackendSpec): Observed {
     ending.abort(new FaultlineError('node-died', 'the run was interrupted before the pods were ready'));
   if (spec.signal?.aborted) interrupt();
   spec.signal?.addEventListener('abort', interrupt, { signal: ending.signal });
-  return { spec: { ...spec, events }, ending, isSetUp: () => isSetUp };
+  return { spec: { ...spec, events }, ending, startup };
 }

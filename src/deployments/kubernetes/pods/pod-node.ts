@@ -1,9 +1,12 @@
 /** One node across the restarts of its containers and the replacements of its pod, which Kubernetes makes. */
+
 import type { NodeHealth } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { BackendEvents, ManagedNode } from '../../linux/backend.ts';
+import { type ExitRole, exitOutcome } from '../../project/exits.ts';
+import { serviceHealth } from '../../project/health.ts';
 import type { PublishedPorts } from '../../project/published-ports.ts';
 import type { Pod } from '../objects.ts';
 import type { PodAgents } from '../sidecars/pod-agents.ts';
@@ -25,6 +28,8 @@ import { until } from './until.ts';
 
 /** The kubelet looks for exits once per second. */
 const EXIT_REPORT_MS_MAX = 15_000;
+/** A pod that is not restarted after a clean exit is meant to finish, because that is not the default. */
+const POD_ROLE: ExitRole = { mayFinish: true, isOneShot: true };
 
 export interface PodNodeOptions {
   readonly id: NodeId;
@@ -106,8 +111,12 @@ export class PodNode implements ManagedNode {
     return this.#pods.length === 0 || this.#pods.some(awaitsKubelet);
   }
 
+  get isUp(): boolean {
+    return this.#state === 'up';
+  }
+
   get isReady(): boolean {
-    return this.hasFinished || (this.#state === 'up' && this.#unreadyPod === undefined);
+    return this.hasFinished || (this.isUp && this.#unreadyPod === undefined);
   }
 
   /** Why it is not ready, as a predicate. */
@@ -122,14 +131,14 @@ export class PodNode implements ManagedNode {
 
   async probe(): Promise<NodeHealth> {
     await this.#reporting;
-    const node = this.id;
-    if (this.hasFinished) return { node, probe: 'exit' };
-    const problem = (await this.problem()) ?? (await this.ports?.probe());
     const hasProbe = this.#pods.some(({ spec }) => hasReadinessProbe(spec));
-    const probe = hasProbe ? 'healthcheck' : this.ports?.haveListened ? 'port' : 'process';
-    const stall = this.#options.rollouts.stallOf(node);
-    if (problem === undefined) return { node, probe, ...(stall && { inconclusive: stall }) };
-    return { node, probe, problem: stall === undefined ? problem : `${stall}: it ${problem}` };
+    // The kubelet runs the readiness probe, so a failure is already among the pod's problems.
+    const healthCheck = hasProbe ? async () => undefined : undefined;
+    const health = await serviceHealth(this, { problem: await this.problem(), healthCheck });
+    const stall = this.#options.rollouts.stallOf(this.id);
+    if (stall === undefined || this.hasFinished) return health;
+    if (health.problem === undefined) return { ...health, inconclusive: stall };
+    return { ...health, problem: `${stall}: it ${health.problem}` };
   }
 
   /** Startup is over; from here on an exit that no fault has caused is reported. */
@@ -167,10 +176,11 @@ export class PodNode implements ManagedNode {
   async #report({ reason, isClean, isCrash }: Exit, pod: Pod, isTested: boolean): Promise<void> {
     const { events, logs } = this.#options;
     const { restartPolicy = 'Always' } = pod.spec;
-    const hasCompleted = isClean && restartPolicy !== 'Always';
-    if (!isCrash || !isTested || hasCompleted) return this.#log('container-exited', { reason });
+    const restart = restartPolicy === 'Always' ? 'always' : restartPolicy === 'Never' ? 'no' : 'on-failure';
+    const outcome = exitOutcome(POD_ROLE, { isClean, restart });
+    if (!isCrash || !isTested || outcome === 'finished') return this.#log('container-exited', { reason });
     const described = `${reason}; ${await logs.lastLines(this.id)}`;
-    if (restartPolicy === 'Never') events.onUnaskedExit(this.id, described);
+    if (outcome === 'stays-down') events.onUnaskedExit(this.id, described);
     else events.onRestart(this.id, described);
   }
 

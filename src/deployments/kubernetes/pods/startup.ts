@@ -1,9 +1,11 @@
 /**
- * Waits until every Job has completed and the pod of every node is ready. Manifests have no start order, so
- * a container may exit until those that it needs are ready, and only the timeout ends the wait for it.
+ * What the start of manifests waits for: completed Jobs, and a ready pod for every node. Manifests have no
+ * start order, so a container may exit until those that it needs are ready, and only the timeout ends that.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { FaultlineError } from '../../../core/errors.ts';
+import type { StartupDriver } from '../../project/startup.ts';
+import { REAL_CLOCK } from '../../server/timeout.ts';
 import type { RunNamespace } from '../namespace.ts';
 import { type Condition, jobOf } from '../objects.ts';
 import { type ClusterMonitor, creationFailureOf } from './monitor.ts';
@@ -13,50 +15,56 @@ import { exitText, hasEnded, lastExitOf, ownStatusesOf } from './pod-state.ts';
 import type { PodSlots } from './slots.ts';
 
 const POLL_MS = 200;
+const PORT_POLL_MS = 250;
 /** Without a readiness probe, a container that is about to crash is ready until the kubelet notices that. */
 const STABLE_MS = 1500;
 
-export interface Startup {
+interface Startup extends Pick<StartupDriver, 'onReady'> {
   readonly namespace: RunNamespace;
   readonly nodes: readonly PodNode[];
   readonly slots: PodSlots;
   readonly jobs: readonly string[];
   readonly logs: PodLogs;
   readonly monitor: ClusterMonitor;
-  readonly timeoutS: number;
-  /** How the user raises `timeoutS`. */
-  readonly timeoutName: string;
-  /** A clock that stands still while the cluster pulls images and prepares pods. */
-  chargedMs(): number;
-  /** False while the run waits for the system to announce `antithesis_setup`. */
-  isSetUp(): boolean;
-  onPhase(doing: string): void;
+  showProgress(awaited: readonly string[]): void;
   readonly signal: AbortSignal;
 }
 
-/** Throws a `FaultlineError` that names the pod and quotes its log, or else the reason of the signal. */
-export async function untilReady(startup: Startup): Promise<void> {
-  const { nodes, slots, timeoutS, chargedMs, isSetUp, signal } = startup;
-  const endMs = chargedMs() + 1000 * timeoutS;
+/** The driver throws a `FaultlineError` that names the pod and quotes its log, or the signal's reason. */
+export function podStartup(startup: Startup): StartupDriver {
+  const { namespace, nodes, slots, monitor, signal, onReady } = startup;
   let { jobs } = startup;
-  let shown = '';
-  for (let unreadyMs = performance.now(); ; await sleep(POLL_MS)) {
-    signal.throwIfAborted();
-    jobs = await stillRunning(jobs, startup);
-    const pending = nodes.filter(({ isReady }) => !isReady);
-    const awaited = [...pending.map(({ id }) => id), ...jobs].join(', ');
-    if (awaited !== shown && awaited !== '') startup.onPhase(`starting the pods, waiting for ${awaited}`);
-    shown = awaited;
-    const ended = pending.find(({ id }) => slots.podsOf(id).some(hasEnded));
-    if (ended !== undefined)
-      throw new FaultlineError('node-died', `pod ${ended.id} ${await ended.problem()}`);
-    if (pending.length > 0) unreadyMs = performance.now();
-    else if (jobs.length === 0 && isSetUp()) {
-      if (performance.now() - unreadyMs >= STABLE_MS) return;
-      continue;
-    }
-    if (chargedMs() > endMs) throw await timeoutError(pending, jobs, startup);
-  }
+  let unreadyMs = performance.now();
+  return {
+    nodes,
+    signal,
+    onReady,
+    clock: REAL_CLOCK,
+    pollMs: POLL_MS,
+    portPollMs: PORT_POLL_MS,
+    notReady: 'the pods were not ready',
+    excusedMs: () => monitor.excusedMs,
+    isStable: () => performance.now() - unreadyMs >= STABLE_MS,
+    async pending() {
+      signal.throwIfAborted();
+      jobs = await stillRunning(jobs, startup);
+      const unready = nodes.filter(({ isReady }) => !isReady);
+      const awaited = [...unready.map(({ id }) => id), ...jobs];
+      if (awaited.length === 0) return undefined;
+      startup.showProgress(awaited);
+      const ended = unready.find(({ id }) => slots.podsOf(id).some(hasEnded));
+      if (ended !== undefined)
+        throw new FaultlineError('node-died', `pod ${ended.id} ${await ended.problem()}`);
+      if (unready.length > 0) unreadyMs = performance.now();
+      return () => timeoutReason(unready, jobs, startup);
+    },
+    async checkAtTimeout() {
+      await monitor.checkAtTimeout();
+      const podless = jobs.filter((job) => !namespace.pods.all.some((pod) => jobOf(pod) === job));
+      const failure = creationFailureOf(await namespace.events(), podless);
+      if (failure !== undefined) throw failure;
+    },
+  };
 }
 
 async function stillRunning(jobs: readonly string[], startup: Startup): Promise<string[]> {
@@ -81,25 +89,16 @@ async function jobText(job: string, what: string, { namespace, logs }: Startup):
   return `the Job "${job}" ${what}${exit ? ` (${exitText(exit)})` : ''}; ${await logs.lastLines(job)}`;
 }
 
-async function timeoutError(
-  pending: readonly PodNode[],
+async function timeoutReason(
+  unready: readonly PodNode[],
   jobs: readonly string[],
   startup: Startup,
-): Promise<FaultlineError> {
-  const { namespace, slots, monitor, timeoutS, timeoutName } = startup;
-  await monitor.checkAtTimeout();
-  const podless = jobs.filter((job) => !namespace.pods.all.some((pod) => jobOf(pod) === job));
-  const failure = creationFailureOf(await namespace.events(), podless);
-  if (failure !== undefined) return failure;
+): Promise<string> {
   // A node without a pod only waits for an earlier pod of its StatefulSet.
-  const node = pending.find(({ id }) => slots.podsOf(id).length > 0) ?? pending[0];
+  const node = unready.find(({ id }) => startup.slots.podsOf(id).length > 0) ?? unready[0];
   const reasons = [
     ...(node === undefined ? [] : [`pod ${node.id} ${(await node.problem()) ?? 'has only just got ready'}`]),
     ...(jobs.length === 0 ? [] : [await jobText(jobs[0]!, 'has not completed', startup)]),
   ];
-  const reason = reasons.join('; ') || 'no pod has reported antithesis_setup';
-  return new FaultlineError(
-    'start-timeout',
-    `the pods were not ready within ${timeoutS} s (${timeoutName}): ${reason}`,
-  );
+  return reasons.join('; ');
 }

@@ -4,9 +4,10 @@ import type { NodeId } from '../../../core/node.ts';
 import { traitsOf } from '../../../target/kinds.ts';
 import { serverTarget } from '../../../target/server-target.ts';
 import type { ClusterSpec } from '../../deployment.ts';
+import type { ProbedService } from '../health.ts';
 import { CommandRunner, type CommandRunnerOptions, selectTemplate } from './command-runner.ts';
 import type { FoundCommand } from './find-commands.ts';
-import { type ProbedService, ServiceProber } from './service-prober.ts';
+import { ServiceProber } from './service-prober.ts';
 
 export type CommandClients = CommandRunner | ServiceProber;
 

@@ -1,18 +1,10 @@
 /** The client of the workload `test-commands` in a project that has none: it probes the services. */
+
 import type { AsyncClient } from '../../../core/client.ts';
-import type { NodeHealth } from '../../../core/cluster.ts';
 import type { Completion, Invocation } from '../../../core/history/op.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CommandListing, ServiceProbe } from '../../../core/test-command.ts';
-import type { PublishedPorts } from '../published-ports.ts';
-
-export interface ProbedService {
-  readonly id: NodeId;
-  /** The service is a one-shot service, and has exited with code 0. */
-  readonly hasFinished: boolean;
-  readonly ports: PublishedPorts | undefined;
-  probe(options: { readonly trustsEngine: boolean }): Promise<NodeHealth>;
-}
+import type { ProbedService } from '../health.ts';
 
 export class ServiceProber {
   readonly #nodes: ReadonlyMap<NodeId, ProbedService>;

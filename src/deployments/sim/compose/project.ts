@@ -1,4 +1,5 @@
 /** The containers of a Compose project as the nodes of a simulated run. See docs/reference/compose.md. */
+
 import type { NodeHealth } from '../../../core/cluster.ts';
 import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
@@ -8,12 +9,12 @@ import {
   awaitedBy,
   inStartOrder,
   jobsOf,
-  mayFinish,
   neededBy,
+  serviceRole,
   upgradedJobs,
 } from '../../compose/service-roles.ts';
 import { quietRequestIn } from '../../project/quiet-periods.ts';
-import { projectStartTimeoutS, SETUP_COMPLETE, serviceWording } from '../../project/startup.ts';
+import { ProjectStartup, projectStartTimeoutS, serviceWording } from '../../project/startup.ts';
 import {
   type CommandClients,
   commandClients,
@@ -35,7 +36,7 @@ import type { ProjectPlan } from './project-plan.ts';
 import { loadProjectTarget } from './project-target.ts';
 import { SimService } from './service.ts';
 import { ServiceChecks } from './service-checks.ts';
-import { ProjectStartup } from './startup.ts';
+import { SimStartup } from './startup.ts';
 
 /** Most services are up by then, so their first health check passes. Each check costs a process. */
 const FIRST_CHECK_MS = 100;
@@ -52,17 +53,18 @@ export class SimProject implements NodeSet {
   /** The nodes that are creating their data, because their first start is not cached. */
   readonly #initializing = new Set<NodeId>();
   readonly #executions: Executions;
-  readonly #startup: ProjectStartup;
+  readonly #simStartup: SimStartup;
   readonly #commands: CommandClients | undefined;
   #upgradeJobs: Promise<void> | undefined;
-  #isSetUp: boolean;
+  readonly #startup: ProjectStartup;
 
   /** Throws `BadInputError`. */
   constructor(parts: NodeSetParts, plan: ProjectPlan) {
     const { spec, kernel, launcher, control, clock } = parts;
     this.#parts = parts;
     this.#plan = plan;
-    this.#isSetUp = spec.settings.waitForSetup !== 'yes';
+    const onPhase = (doing: string): void => control.outside(() => spec.onPhase?.(doing));
+    this.#startup = new ProjectStartup({ ...spec, onPhase });
     this.#executions = new Executions(control);
     const host: ContainerHost = {
       kernel,
@@ -84,17 +86,12 @@ export class SimProject implements NodeSet {
     this.tests = runsCommands ? this.#existingTests() : undefined;
     this.#commands = runsCommands && this.tests === undefined ? this.#commandClients(found) : undefined;
     for (const each of this.#checks.values()) each.probePorts(this.#commands instanceof ServiceProber);
-    this.#startup = new ProjectStartup({
-      ...{
-        services: this.#services,
-        checks: this.#checks,
-        control,
-        clock,
-        timeoutS: projectStartTimeoutS(this.#parts.spec),
-      },
-      timeoutName: serviceWording(spec).timeoutName,
-      isSetUp: () => this.#isSetUp,
-      onPhase: (doing) => control.outside(() => spec.onPhase?.(doing)),
+    this.#simStartup = new SimStartup(this.#startup, {
+      services: this.#services,
+      checks: this.#checks,
+      control,
+      clock,
+      onPhase,
     });
     for (const service of this.#nodes) this.#prepare(service);
   }
@@ -113,10 +110,12 @@ export class SimProject implements NodeSet {
     );
     for (const service of this.#services.values()) {
       const { replica, health, service: definition } = service.plan;
-      const isOneShot = jobs.includes(replica.service);
-      const hasCommands = found.some((each) => each.service === service.id);
-      const signs = { isJob: isOneShot, hasCommands, hasHealthCheck: health !== undefined };
-      service.role = { isSpared: spared.has(service.id), mayFinish: mayFinish(definition, signs), isOneShot };
+      service.role = serviceRole(definition, {
+        isJob: jobs.includes(replica.service),
+        isSpared: spared.has(service.id),
+        hasCommands: found.some((each) => each.service === service.id),
+        hasHealthCheck: health !== undefined,
+      });
     }
   }
 
@@ -169,7 +168,7 @@ export class SimProject implements NodeSet {
   }
 
   #log(id: NodeId, text: string): void {
-    this.#isSetUp ||= SETUP_COMPLETE.test(text);
+    this.#startup.onLog(text);
     this.#parts.onLog(id, text);
     if (quietRequestIn(text) === undefined) return;
     const message = `service "${id}" runs $ANTITHESIS_STOP_FAULTS, but the simulator has no quiet periods`;
@@ -178,7 +177,7 @@ export class SimProject implements NodeSet {
 
   async loadTarget(): Promise<ServerTarget> {
     const target = await loadProjectTarget(this.#parts.spec, this.#parts.control);
-    this.#startup.beginJobs();
+    this.#simStartup.beginJobs();
     return { ...target, clients: { ...target.clients, [TEST_COMMANDS]: () => this.#commands!.client() } };
   }
 
@@ -215,12 +214,12 @@ export class SimProject implements NodeSet {
     const [service, checks] = [this.#services.get(id)!, this.#checks.get(id)!];
     const start = async (): Promise<void> => {
       const version = versions.indexOf(id);
-      if (service.startCount === 0) await this.#startup.untilDue(service);
+      if (service.startCount === 0) await this.#simStartup.untilDue(service);
       if (version > 0) await this.#runUpgradeJobs();
       if (!isStarting()) return;
       if (plain.state() === 'down') control.outside(() => service.useVersion(version));
       await plain.start();
-      this.#startup.showProgress();
+      this.#simStartup.showProgress();
       await checks.runHooks(service.plan.service.post_start);
       await sleep(FIRST_CHECK_MS, clock);
     };
@@ -229,7 +228,7 @@ export class SimProject implements NodeSet {
       if (this.#initializing.has(id)) await sleep(service.plan.health?.intervalMs ?? 0, clock);
       const health = await checks.probe();
       if (health.problem === undefined) this.#initializing.delete(id);
-      this.#startup.showProgress();
+      this.#simStartup.showProgress();
       return health;
     };
     return { ...plain, start, probe, isWithheld: () => plain.state() === 'down' };
@@ -241,7 +240,7 @@ export class SimProject implements NodeSet {
       for (const { id } of upgradedJobs(this.#plan.stack)) {
         const job = this.#services.get(id)!;
         this.#parts.control.outside(() => job.useVersion(1));
-        await this.#startup.runJob(job);
+        await this.#simStartup.runJob(job);
       }
     };
     this.#upgradeJobs ??= run().catch((error: unknown) => {
@@ -252,7 +251,7 @@ export class SimProject implements NodeSet {
   }
 
   async untilSettled(supervisor: Supervisor): Promise<void> {
-    await this.#startup.untilSettled(supervisor);
+    await this.#simStartup.untilSettled(supervisor);
     const { spec, control, kernel } = this.#parts;
     // A run that 0.3.0 stored was synced here, before `setUp`, and must replay as it ran.
     if (spec.testsFirstStart === undefined) control.outside(() => kernel.containers.syncAll());

@@ -5,13 +5,13 @@ import type { NodeId } from '../../../core/node.ts';
 import type { NodeProgram } from '../../../runtimes/node/program.ts';
 import { addressOf } from '../../../sim/kernel/net/addresses.ts';
 import { type ExecResult, excerptOf } from '../../compose/exec.ts';
-import { healthProblem } from '../../compose/health-command.ts';
+import { type HealthCommand, healthProblem } from '../../compose/health-command.ts';
 import { type ComposeHook, unescaped } from '../../compose/model.ts';
 import { givenUpText } from '../../compose/service-roles.ts';
+import { type ProbedService, serviceHealth } from '../../project/health.ts';
 import { PublishedPorts } from '../../project/published-ports.ts';
 import { httpStatus } from '../../project/sidecar/port-state.ts';
 import type { PortQuery, PortState } from '../../project/sidecar/protocol.ts';
-import type { ProbedService } from '../../project/test-commands/service-prober.ts';
 import type { ControlClock } from '../../server/timeout.ts';
 import type { ExecOptions } from './container.ts';
 import type { Executions } from './execution.ts';
@@ -50,9 +50,8 @@ export class ServiceChecks implements ProbedService {
     return this.#pass !== undefined;
   }
 
-  get mayBeStarting(): boolean {
-    const isUp = this.#service.container.machine.process !== null && !this.hasFinished;
-    return isUp && this.ports?.mayBeStarting === true;
+  get isUp(): boolean {
+    return this.#service.container.machine.process !== null;
   }
 
   probePorts(maySendRequests: boolean): void {
@@ -64,26 +63,26 @@ export class ServiceChecks implements ProbedService {
   }
 
   /** With `trustsEngine`, a pass counts for the check's interval, as the status on an engine does. */
-  async probe({ trustsEngine = false } = {}): Promise<NodeHealth> {
-    const { plan, container, mayHaveGivenUp, lastLines, startCount } = this.#service;
-    const node = this.id;
-    if (mayHaveGivenUp) return { node, probe: 'exit', inconclusive: givenUpText(plan.replica, lastLines) };
-    if (this.hasFinished) return { node, probe: 'exit' };
+  probe({ trustsEngine = false } = {}): Promise<NodeHealth> {
+    const { plan, container, mayHaveGivenUp, lastLines } = this.#service;
     const { process } = container.machine;
-    const probe = plan.health === undefined ? 'process' : 'healthcheck';
-    if (process === null) return { node, probe, problem: `is not running (${lastLines})` };
-    if (process.paused) return { node, probe, problem: 'is paused' };
-    if (plan.health === undefined) {
-      const problem = await this.ports?.probe();
-      return { node, probe: this.ports?.haveListened ? 'port' : probe, ...(problem && { problem }) };
-    }
-    const { argv, timeoutMs, intervalMs } = plan.health;
+    const { health, replica } = plan;
+    return serviceHealth(this, {
+      givenUp: mayHaveGivenUp ? givenUpText(replica, lastLines) : undefined,
+      problem: process === null ? `is not running (${lastLines})` : process.paused ? 'is paused' : undefined,
+      healthCheck: health && (() => this.#checkHealth(health, trustsEngine)),
+    });
+  }
+
+  async #checkHealth(command: HealthCommand, trustsEngine: boolean): Promise<string | undefined> {
+    const { argv, timeoutMs, intervalMs } = command;
+    const { startCount } = this.#service;
     const atMs = this.#parts.clock.monotonicMs();
     if (trustsEngine && this.#pass?.startCount === startCount && atMs < this.#pass.atMs + intervalMs)
-      return { node, probe };
+      return undefined;
     const problem = healthProblem(await this.#exec(argv, timeoutMs), timeoutMs);
     this.#pass = problem === undefined ? { startCount, atMs } : undefined;
-    return { node, probe, ...(problem && { problem }) };
+    return problem;
   }
 
   /** A hook that fails leaves the container running. */

@@ -1,26 +1,19 @@
 /** One replica of a service across its incarnations: a node, or a job. */
+
 import type { NodeView } from '../../../core/context.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CommandIo, ProgramExit, RunningCommand } from '../../../runtimes/program-runtime.ts';
 import type { Process } from '../../../sim/process.ts';
 import type { SimWorld } from '../../../sim/world.ts';
-import { jobHint } from '../../compose/service-roles.ts';
+import { jobHint, type ServiceRole } from '../../compose/service-roles.ts';
 import type { StopRequest } from '../../deploys/stops.ts';
 import { statusOf } from '../../deploys/stops.ts';
+import { exitOutcome } from '../../project/exits.ts';
 import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
 import type { SimNode, SimNodeEvents } from '../node-set.ts';
 import { logOutput } from '../program-output.ts';
 import { type ContainerHost, SimContainer } from './container.ts';
 import type { ContainerPlan } from './project-plan.ts';
-
-export interface ServiceRole {
-  /** Nemeses must not select it. */
-  readonly isSpared: boolean;
-  /** An exit with code 0 is not a crash, because it may be a one-shot service. */
-  readonly mayFinish: boolean;
-  /** The user has said that it is one. */
-  readonly isOneShot: boolean;
-}
 
 export class SimService implements SimNode {
   readonly id: NodeId;
@@ -114,13 +107,19 @@ export class SimService implements SimNode {
       return;
     }
     const isFailure = exit.code !== 0;
-    if (!isFailure && this.role.mayFinish && (plan.restart !== 'always' || plan.replica.isJob)) {
+    const outcome = exitOutcome(this.role, {
+      isClean: !isFailure,
+      // `SimStartup` runs a job again, and only after a failure.
+      restart: plan.replica.isJob ? 'no' : plan.restart,
+      isAfterFault: !this.#world.isFaultFree,
+    });
+    if (outcome === 'finished' || outcome === 'may-have-given-up') {
       this.hasFinished = true;
-      this.mayHaveGivenUp = !this.#world.isFaultFree && !this.role.isOneShot;
+      this.mayHaveGivenUp = outcome === 'may-have-given-up';
       if (plan.replica.isJob) this.#world.kill(machine);
       return;
     }
-    const hint = isFailure || plan.restart === 'always' ? '' : jobHint(plan.replica);
+    const hint = isFailure || outcome === 'restarts' ? '' : jobHint(plan.replica);
     const reason = exitReason(status + hint, this.#lastLines);
     if (machine.process !== null) this.events.onExit(reason, isFailure, ++this.#exitCount > plan.restartsMax);
     if (plan.replica.isJob) this.#world.kill(machine);
