@@ -4,9 +4,10 @@
 #   docker build -f docker/Dockerfile --target node .
 #
 # Without registry access, docker/base-image.sh builds the base image.
+ARG BASE=node:20-bookworm-slim
 
 # The fault injection tools. This stage is slow to build and shared by all targets.
-FROM node:20-bookworm-slim AS machine
+FROM $BASE AS machine
 RUN apt-get update \
  && apt-get install -y --no-install-recommends iptables iproute2 libfaketime e2fsprogs util-linux \
  && rm -rf /var/lib/apt/lists/*

@@ -1,8 +1,9 @@
 # The image for a third-party server: its own image or Debian packages, plus the faultline agent. faultline
 # builds it on demand (see src/deployments/docker/image.ts).
-ARG IMAGE=node:20-bookworm-slim
+ARG BASE=node:20-bookworm-slim
+ARG IMAGE=$BASE
 
-FROM node:20-bookworm-slim AS runtime
+FROM $BASE AS runtime
 
 FROM $IMAGE AS node
 USER root

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import Dockerode from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { matchingBase } from '../../src/deployments/docker/base-image.ts';
 import { currentContext } from '../../src/deployments/docker/context.ts';
 import { attachStreams, connectEngine } from '../../src/deployments/docker/engine.ts';
 import { nodeImage } from '../../src/deployments/docker/image.ts';
@@ -207,6 +208,44 @@ describe('the image of a server', () => {
     const streams = ['earlier\n', 'Step 2/9 : RUN\n', ' ---> Running in 1\n', ...output];
     const { build } = await builder([...streams.map((stream) => ({ stream })), { errorDetail: { message } }]);
     await expect(build()).rejects.toThrow(expected);
+  });
+});
+
+describe("the containers' version of Node", () => {
+  /** An engine that has only the image of Node 22. */
+  async function puller(version: string, status = 200, frame: object = {}) {
+    const [pulls, notes, bases]: string[][] = [[], [], []];
+    const socketPath = await mockEngine('engine', async (request, response) => {
+      await request.toArray();
+      const { pathname, searchParams } = new URL(request.url!, 'http://engine');
+      if (pathname === '/images/create') {
+        pulls.push(searchParams.get('tag')!);
+        return response.writeHead(status).end(`${JSON.stringify(frame)}\n`);
+      }
+      if (pathname === '/build') bases.push(JSON.parse(searchParams.get('buildargs')!).BASE);
+      if (pathname === '/build' || pathname === '/images/json') return response.end('[]');
+      return response.writeHead(pathname.includes('/node:22-') ? 200 : 404).end('{"Id":"1"}');
+    });
+    const engine = clientWithoutContext(socketPath);
+    const choose = () => matchingBase(engine, { onNote: (text) => notes.push(text) }, version);
+    return { engine, pulls, notes, bases, choose };
+  }
+
+  test("is this machine's major version, whose image is pulled if the engine lacks it", async () => {
+    const { engine, pulls, notes, bases, choose } = await puller('24.1.0');
+    expect(await matchingBase(engine, {}, '22.3.0')).toBe('node:22-bookworm-slim');
+    await nodeImage(engine, () => {}, {}, await choose());
+    expect([pulls, bases, notes]).toEqual([['24-bookworm-slim'], ['node:24-bookworm-slim'], []]);
+  });
+
+  test.each([
+    ['98.0.0', 500, { message: 'offline' }],
+    ['99.0.0', 200, { errorDetail: { message: 'offline' } }],
+  ])('is 20, with a note, after one failed pull of %s', async (version, status, frame) => {
+    const { pulls, notes, choose } = await puller(version, status, frame);
+    expect([await choose(), await choose()]).toEqual(Array(2).fill('node:20-bookworm-slim'));
+    expect(pulls).toHaveLength(1);
+    expect(notes[1]).toMatch(/use node:20-.* has Node 9\d, .*offline\); load that image .*install\.image/);
   });
 });
 

@@ -1,5 +1,4 @@
 /** The container of one replica. The engine kills, restarts, pauses and resumes it. */
-
 import type { Container, ContainerInspectInfo } from 'dockerode';
 import type { NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';

@@ -1,5 +1,4 @@
 /** What each service is to a run, on an engine and in the simulator: a job, a tester, or a dependency. */
-
 import { BadInputError } from '../../core/errors.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';

@@ -1,5 +1,4 @@
 /** What the start of a project on an engine waits for: running and healthy services, and completed jobs. */
-
 import { FaultlineError } from '../../core/errors.ts';
 import type { Pending, StartupDriver } from '../project/startup.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';

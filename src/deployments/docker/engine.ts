@@ -90,3 +90,13 @@ export function statusOf(error: unknown): number | undefined {
 export function reasonOf(error: unknown): string {
   return ((error as ApiError).json?.message ?? messageOf(error)).trim().replace(/\s*\n\s*/g, '; ');
 }
+
+/** Null if the image does not exist. */
+export async function imageId(engine: Engine, image: string): Promise<string | null> {
+  try {
+    return (await engine.getImage(image).inspect()).Id;
+  } catch (error) {
+    if (statusOf(error) === 404) return null;
+    throw error;
+  }
+}

@@ -10,16 +10,16 @@ import { FaultlineError } from '../../core/errors.ts';
 import type { Installation } from '../../target/server-target.ts';
 import { compiledFiles, hashOf } from '../linux/compiled-files.ts';
 import { compiledPath, ROOT } from '../linux/paths.ts';
+import { DEFAULT_BASE } from './base-image.ts';
 import { credentialsFor } from './credentials.ts';
-import { type Engine, reasonOf, statusOf } from './engine.ts';
+import { type Engine, imageId, reasonOf, statusOf } from './engine.ts';
+import { failureIn, type ProgressMessage, progressMessages } from './progress.ts';
 
 const REPOSITORY = 'faultline-node';
 /** Podman prefixes a registry. */
 const OWN_TAG = new RegExp(`^(localhost/|docker\\.io/library/)?${REPOSITORY}:[0-9a-f]{16}$`);
 const DOCKERFILE = 'docker/Dockerfile';
 const SERVER_DOCKERFILE = 'docker/server.Dockerfile';
-/** The base of both Dockerfiles. */
-const BASE_IMAGE = 'node:20-bookworm-slim';
 const LABEL = 'faultline.image';
 /** How many of the newest images are retained. */
 const RETAINED_IMAGES = 5;
@@ -31,14 +31,6 @@ const PROXIES = ['http_proxy', 'https_proxy', 'no_proxy'];
 const OUTPUT_LINES = 5;
 const STEP_NOISE = /^(Step \d+\/| ---> |Removing intermediate|\s*$)/;
 const PULL_FAILURE = /pull access|manifest|unauthorized|denied|not found|no such host|\/v2\/|resolve/i;
-
-/** One message of the build's progress stream. */
-interface BuildMessage {
-  readonly stream?: string;
-  readonly errorDetail?: { readonly message?: string };
-  /** Deprecated in favor of `errorDetail`; some engines send only this field. */
-  readonly error?: string;
-}
 
 /** The inputs of a build, apart from the compiled files. */
 interface Recipe {
@@ -61,17 +53,19 @@ export async function nodeImage(
   engine: Engine,
   onPhase: (doing: string) => void,
   install: Installation = {},
+  base: string = DEFAULT_BASE,
 ): Promise<string> {
-  const recipe = recipeOf(install);
+  const { dockerfile, buildargs } = recipeOf(install);
+  const recipe = { dockerfile, buildargs: { ...buildargs, BASE: base } };
   const files = ['package.json', recipe.dockerfile, ...compiledFiles()];
   // A rebuilt base image keeps its tag, so its id is part of the hash.
   const tagOf = async () =>
     hashOf(
       files,
-      JSON.stringify([recipe, install.image === undefined ? null : await idOf(engine, install.image)]),
+      JSON.stringify([recipe, install.image === undefined ? null : await imageId(engine, install.image)]),
     );
   const first = `${REPOSITORY}:${await tagOf()}`;
-  if ((await idOf(engine, first)) !== null) return first;
+  if ((await imageId(engine, first)) !== null) return first;
   onPhase('building the node image (first run only)');
   await build(engine, first, files, recipe);
   // The build may have pulled the base image, and later runs will know its id.
@@ -92,19 +86,9 @@ function recipeOf({ image, packages = [] }: Installation): Recipe {
   return { dockerfile: SERVER_DOCKERFILE, buildargs: { PACKAGES: packages.join(' ') } };
 }
 
-/** Null if the image does not exist. */
-async function idOf(engine: Engine, image: string): Promise<string | null> {
-  try {
-    return (await engine.getImage(image).inspect()).Id;
-  } catch (error) {
-    if (statusOf(error) === 404) return null;
-    throw error;
-  }
-}
-
 async function build(engine: Engine, image: string, files: readonly string[], recipe: Recipe): Promise<void> {
   const proxies = PROXIES.filter((name) => process.env[name] !== undefined);
-  const images = [BASE_IMAGE, ...(recipe.buildargs.IMAGE === undefined ? [] : [recipe.buildargs.IMAGE])];
+  const images = [recipe.buildargs.BASE, recipe.buildargs.IMAGE].filter((each) => each !== undefined);
   const options = {
     t: image,
     dockerfile: recipe.dockerfile,
@@ -121,27 +105,24 @@ async function build(engine: Engine, image: string, files: readonly string[], re
   } as ImageBuildOptions;
   const start = (more?: ImageBuildOptions) =>
     engine.buildImage({ context: ROOT, src: [...files] }, { ...options, ...more });
-  let messages: BuildMessage[];
+  let messages: ProgressMessage[];
   try {
     // The classic builder is the API's default, and the only one that Podman has, but it is deprecated.
     const stream = await start().catch((error: unknown) => {
       if (statusOf(error) === undefined || !/builder|buildkit/i.test(reasonOf(error))) throw error;
       return start({ version: '2' });
     });
-    messages = await new Promise((resolve, reject) => {
-      engine.modem.followProgress(stream, (error, all) => (error ? reject(error) : resolve(all)));
-    });
+    messages = await progressMessages(engine, stream);
   } catch (error) {
     throw buildError(reasonOf(error), { recipe, output: [], cause: error });
   }
-  const failed = messages.find(({ errorDetail, error }) => errorDetail !== undefined || error !== undefined);
-  if (failed === undefined) return;
-  const reason = failed.errorDetail?.message ?? failed.error ?? 'no reason given';
+  const reason = failureIn(messages);
+  if (reason === undefined) return;
   throw buildError(reason, { recipe, output: lastOutput(messages) });
 }
 
 /** What the last step printed, such as the name of a package that does not exist. */
-function lastOutput(messages: readonly BuildMessage[]): string[] {
+function lastOutput(messages: readonly ProgressMessage[]): string[] {
   const lines = stripVTControlCharacters(messages.map(({ stream = '' }) => stream).join('')).split(/\r?\n/);
   const step = lines.slice(lines.findLastIndex((line) => /^step \d+\//i.test(line)) + 1);
   return step.filter((line) => !STEP_NOISE.test(line)).slice(-OUTPUT_LINES);
@@ -154,13 +135,14 @@ interface BuildFailure {
 }
 
 function buildError(reason: string, { recipe, output, cause }: BuildFailure): FaultlineError {
-  const { IMAGE: own } = recipe.buildargs;
+  const { IMAGE: own, BASE: base } = recipe.buildargs;
   const parts = [`cannot build the node image: ${reason.trim()}`];
   if (output.length > 0) parts.push(`its last output: ${output.join(' | ')}`);
   if (PULL_FAILURE.test(reason)) {
     if (own !== undefined)
       parts.push(`check install.image ("${own}"), and run "docker login" if it is private`);
-    parts.push(`if ${BASE_IMAGE} cannot be pulled, create it with "bash docker/base-image.sh"`);
+    if (base === DEFAULT_BASE)
+      parts.push(`if ${DEFAULT_BASE} cannot be pulled, create it with "bash docker/base-image.sh"`);
   }
   return new FaultlineError('no-image', parts.join('; '), cause);
 }

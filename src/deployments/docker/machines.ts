@@ -12,6 +12,7 @@ import type { Machines } from '../linux/machine.ts';
 import { NO_PORT } from '../linux/server/spec.ts';
 import { freeSubnet } from '../linux/subnet.ts';
 import { definitionOf } from '../server/definition.ts';
+import { matchingBase } from './base-image.ts';
 import { type ClientRoute, openClientRoute } from './client-route.ts';
 import { NodeContainer } from './container.ts';
 import { connectEngine, type Engine, reasonOf } from './engine.ts';
@@ -118,7 +119,11 @@ async function imagesAndPorts(engine: Engine, spec: BackendSpec, programPort: nu
     // The target's image does not have the packages that a role brings.
     const base = image ?? (own?.packages?.length ? undefined : shared);
     const install = { ...rest, ...(base === undefined ? {} : { image: base }) };
-    if (!built.has(base)) built.set(base, await nodeImage(engine, onPhase, install));
+    if (!built.has(base)) {
+      // In the user's own image, only the agent runs on the Node that faultline adds.
+      const runtime = base === undefined ? await matchingBase(engine, spec) : undefined;
+      built.set(base, await nodeImage(engine, onPhase, install, runtime));
+    }
     nodes.push({ image: built.get(base)!, node: nodeIn(install), port: ports[0] ?? NO_PORT });
   }
   return nodes;

@@ -17,6 +17,8 @@ RUN apt-get update \\
  && apt-get install -y --no-install-recommends redis-server redis-tools etcd-server etcd-client \\
  && rm -rf /var/lib/apt/lists/*
 `;
+/** The preamble declares the argument that names the base image. */
+const [PREAMBLE, ...STAGES] = readFileSync(path.join(ROOT, 'docker/Dockerfile'), 'utf8').split(/^(?=FROM )/m);
 /** The directories of `dist` that src/deployments/docker/image.ts puts into the node image. */
 const COMPILED = ['checkers', 'src', 'targets', 'workloads'];
 
@@ -72,13 +74,14 @@ function compiledFiles(): Files {
 
 /** The text of one stage of docker/Dockerfile. The classic builder would build the unused ones too. */
 function stage(name: string): string {
-  const stages = readFileSync(path.join(ROOT, 'docker/Dockerfile'), 'utf8').split(/^(?=FROM )/m);
-  return stages.find((text) => text.split('\n')[0]!.endsWith(` AS ${name}`))!;
+  return STAGES.find((text) => text.split('\n')[0]!.endsWith(` AS ${name}`))!;
 }
 
 /** Resolves to the image's id. */
 async function build(stages: readonly string[], context: Files = new Map()): Promise<string> {
-  const input = await archiveOf(new Map([...context, ['Dockerfile', Buffer.from(stages.join(''))]]));
+  const input = await archiveOf(
+    new Map([...context, ['Dockerfile', Buffer.from(PREAMBLE + stages.join(''))]]),
+  );
   const options = { input, env: { DOCKER_BUILDKIT: '0' } };
   return (await execa('docker', ['build', '--quiet', '--force-rm', '--network=host', '-'], options)).stdout;
 }

@@ -1,5 +1,4 @@
 /** One node across the restarts of its containers and the replacements of its pod, which Kubernetes makes. */
-
 import type { NodeHealth } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
 import { assert } from '../../../core/errors.ts';

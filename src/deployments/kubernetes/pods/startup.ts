@@ -2,7 +2,6 @@
  * What the start of manifests waits for: completed Jobs, and a ready pod for every node. Manifests have no
  * start order, so a container may exit until those that it needs are ready, and only the timeout ends that.
  */
-
 import { FaultlineError } from '../../../core/errors.ts';
 import type { StartupDriver } from '../../project/startup.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';

@@ -1,5 +1,4 @@
 /** The client of the workload `test-commands` in a project that has none: it probes the services. */
-
 import type { AsyncClient } from '../../../core/client.ts';
 import type { Completion, Invocation } from '../../../core/history/op.ts';
 import type { NodeId } from '../../../core/node.ts';

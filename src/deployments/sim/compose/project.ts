@@ -1,5 +1,4 @@
 /** The containers of a Compose project as the nodes of a simulated run. See docs/reference/compose.md. */
-
 import type { NodeHealth } from '../../../core/cluster.ts';
 import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';

@@ -1,5 +1,4 @@
 /** One replica of a service across its incarnations: a node, or a job. */
-
 import type { NodeView } from '../../../core/context.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CommandIo, ProgramExit, RunningCommand } from '../../../runtimes/program-runtime.ts';

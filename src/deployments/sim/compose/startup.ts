@@ -2,7 +2,6 @@
  * Starts a project as `docker compose up` does: each service after the conditions of its `depends_on`, and
  * each job to its end. The supervisor launches the nodes, and asks here whether one may boot.
  */
-
 import { FaultlineError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { NodeProgram } from '../../../runtimes/node/program.ts';
