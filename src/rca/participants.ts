@@ -76,7 +76,7 @@ export function findParticipants(run: Recording, anomaly: Anomaly, diagnosis?: D
   return [selection(direct, []), selection([...direct, ...indirect], precedents(run, cited))];
 }
 
-/** A node sends many calls at one instant after a pause. The fault has hit the first that matches its step. */
+/** A node sends many calls at one instant after a pause. A fault hits the first that matches its step. */
 function hitCalls(run: Recording, { hit, value }: TracedHit): Call[] {
   if (hit.isFromClient) return [];
   const calls = run.calls.filter(
