@@ -11,6 +11,7 @@ import { SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
 import { remoteEngineHost } from './docker/context.ts';
 import docker from './docker.ts';
 import { RealCluster } from './linux/cluster.ts';
+import { LINK_CAPABILITIES } from './linux/links/protocol.ts';
 import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
 import { checkBuilt } from './linux/paths.ts';
 import { LIMIT_CAPABILITIES } from './linux/resource-faults.ts';
@@ -23,6 +24,7 @@ const compose: Deployment = {
     'net.partition',
     ...NETWORK_CAPABILITIES,
     'net.dns',
+    ...LINK_CAPABILITIES,
     'process.kill',
     'process.pause',
     ...SERVER_DEPLOY_CAPABILITIES,

@@ -16,6 +16,7 @@ import {
   SERVER_CAPABILITIES,
 } from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
+import { LINK_CAPABILITIES } from './linux/links/protocol.ts';
 import { checkBuilt } from './linux/paths.ts';
 import { LIMIT_CAPABILITIES } from './linux/resource-faults.ts';
 import local from './local.ts';
@@ -45,7 +46,7 @@ const docker: Deployment = {
     ...LIMIT_CAPABILITIES,
   ],
   hasPrivateRoots: true,
-  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LIMIT_CAPABILITIES],
+  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LINK_CAPABILITIES, ...LIMIT_CAPABILITIES],
   optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,

@@ -11,6 +11,7 @@ import {
   SERVER_CAPABILITIES,
 } from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
+import { LINK_CAPABILITIES } from './linux/links/protocol.ts';
 import { checkBuilt } from './linux/paths.ts';
 import { installHere } from './linux/server/install.ts';
 import local from './local.ts';
@@ -37,7 +38,7 @@ const netns: Deployment = {
   summary:
     "real processes on this machine, each in a network namespace, with the kernel's own faults: needs root",
   capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
-  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns'],
+  serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LINK_CAPABILITIES],
   optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,

@@ -2,6 +2,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CLIENTS } from '../../src/core/cluster.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
+import { LINK_CAPABILITIES } from '../../src/deployments/linux/links/protocol.ts';
 import { LEASE_MS } from '../../src/deployments/linux/protocol.ts';
 import { EXHAUSTIVE, sample } from '../tiers.ts';
 import { NODES, until } from './echo-cluster.ts';
@@ -19,17 +20,23 @@ async function expectMs(measure: () => Promise<number>, expectedMs: number): Pro
   });
 }
 
-export async function networkConformance(deployment: Deployment, obstacle?: string): Promise<void> {
+export async function networkConformance(
+  deployment: Deployment,
+  obstacle?: string,
+  isIntercepted = false,
+): Promise<void> {
   const reason = obstacle ?? (await deployment.available()).reason;
   if (reason !== undefined) {
     test.skip(`network faults of servers on ${deployment.name}: NOT TESTED, ${reason}`, () => {});
     return;
   }
-  const needs = deployment.serverCapabilities!.filter((each) => /^net\.|kill|power/.test(each));
+  const needs = deployment.serverCapabilities!.filter(
+    (each) => /^net\.|kill|power/.test(each) && (isIntercepted || !LINK_CAPABILITIES.includes(each)),
+  );
   // In CI, only netns runs further cases of each fault family, and the test that outlasts the lease.
   const runsEveryCase = EXHAUSTIVE || deployment.name === 'netns';
 
-  describe(`network faults of servers on ${deployment.name}`, () => {
+  describe(`network faults of servers on ${deployment.name}${isIntercepted ? ', intercepted' : ''}`, () => {
     let probes: ProbeCluster;
     let faults: Required<ProbeCluster['cluster']['faults']>;
     beforeAll(async () => {

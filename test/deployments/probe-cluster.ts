@@ -18,6 +18,7 @@ export const [PORT, OTHER_PORT] = [7101, 7102];
 export class ProbeCluster {
   cluster!: Cluster;
   readonly hosts: Record<NodeId, string> = {};
+  readonly notes: string[] = [];
   #connections = 0;
 
   static async start(deployment: Deployment, needs: readonly Capability[]): Promise<ProbeCluster> {
@@ -40,6 +41,7 @@ export class ProbeCluster {
       needs,
       runDir: scratchDirectory('faultline-network-'),
       onLog: () => {},
+      onNote: (note) => probes.notes.push(note),
     });
     await probes.cluster.ready();
     return probes;

@@ -28,6 +28,9 @@ export interface ProtocolStep {
 /** As the name in a step fault, it matches every step. */
 export const ANY_STEP = '*';
 
+/** A program that closes sooner after a write has not waited for a reply, as after a logout. */
+export const ABANDONED_AFTER_NS = 10e6;
+
 export interface StepFault {
   /**
    * `pause` and `kill` affect the node, and a killed node's request is lost. The others affect the

@@ -10,6 +10,7 @@ import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import { AgentNetwork, observedCallees } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
+import { InterceptedLinks } from '../linux/links/intercepted-links.ts';
 import { Egress } from '../project/egress.ts';
 import { PublishedPorts } from '../project/published-ports.ts';
 import { QuietPeriods, quietRequestIn } from '../project/quiet-periods.ts';
@@ -44,6 +45,7 @@ export class ComposeBackend implements NodeBackend {
   /** Set if the workload is `test-commands`, unless the project declares `tests`. */
   commands: CommandClients | undefined;
   tests: ExistingTests | undefined;
+  links: InterceptedLinks | undefined;
   readonly #spec: BackendSpec;
   readonly #stack: Stack;
   readonly #project: RunningProject;
@@ -223,13 +225,15 @@ export class ComposeBackend implements NodeBackend {
         }),
       ),
     );
-    this.#net = new AgentNetwork({
+    const network = {
       hosts: all.flatMap(({ id, agent, isPod, peers }) =>
         isPod ? { id, agent, peers: Object.keys(peers) } : [],
       ),
       hostOf: new Map(this.#stack.replicas.map(({ id, pod }) => [id, pod])),
-      inject: (act) => this.#quiet.inject(act),
-    });
+      inject: this.#quiet.inject.bind(this.#quiet),
+    };
+    this.#net = new AgentNetwork(network);
+    this.links = await InterceptedLinks.open(this.#spec, network);
     this.faults = { ...this.#net.faults, ...(await this.#serviceFaults.faultsFor(this.nodes)) };
     const { ownLimits } = this.#serviceFaults;
     if (needs.includes('process.pause') || needs.includes('disk.power-failure') || ownLimits !== undefined)
@@ -252,6 +256,7 @@ export class ComposeBackend implements NodeBackend {
     await this.#quiet.request(seconds, async () => {
       if (!this.#quiet.hasInjected) return;
       await this.#net?.lift();
+      await this.links?.lift();
       await this.#serviceFaults.heal();
       // A service that does not start is reported by its nemesis, which tries again.
       await Promise.allSettled([...this.nodes.values()].map((node) => this.#revive(node)));

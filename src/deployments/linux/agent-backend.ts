@@ -18,6 +18,7 @@ import { AgentNetwork, observedCallees } from './agent-net.ts';
 import { AgentNode } from './agent-node.ts';
 import { agentResourceFaults } from './agent-resources.ts';
 import type { BackendSpec, NodeBackend } from './backend.ts';
+import { InterceptedLinks } from './links/intercepted-links.ts';
 import type { Machine, Machines } from './machine.ts';
 import { NETWORK_CAPABILITIES } from './network/protocol.ts';
 import type { AgentSetup } from './protocol.ts';
@@ -69,6 +70,7 @@ export class AgentBackend implements NodeBackend {
   readonly nodes: ReadonlyMap<NodeId, AgentNode>;
   readonly servers?: readonly ServerNode[];
   readonly faults: Omit<Faults, 'process'>;
+  links: InterceptedLinks | undefined;
   readonly #spec: BackendSpec;
   readonly #machines: Machines;
 
@@ -110,6 +112,7 @@ export class AgentBackend implements NodeBackend {
       await Promise.all(
         nodes.map(({ id, agent }) => agent.call('prepare', setup(spec, id, options), startMs)),
       );
+      backend.links = await InterceptedLinks.open(spec, { hosts: nodes });
       const { runDir, target } = spec;
       // External servers do not serve faultline's metrics.
       if (isServer(target)) return backend;

@@ -31,8 +31,8 @@ export interface NetworkHost {
   readonly peers?: readonly NodeId[];
 }
 
-export interface AgentNetworkOptions {
-  readonly hosts: readonly NetworkHost[];
+export interface AgentNetworkOptions<Host extends NetworkHost = NetworkHost> {
+  readonly hosts: readonly Host[];
   /** The host of each node. Default: the one of the same name. */
   readonly hostOf?: ReadonlyMap<NodeId, NodeId>;
   /** Every injection passes through it. Resolves to null if it has suppressed the fault. */
@@ -77,23 +77,23 @@ export class AgentNetwork {
   }
 }
 
-class Hosts {
-  readonly all: readonly NetworkHost[];
+export class Hosts<Host extends NetworkHost = NetworkHost> {
+  readonly all: readonly Host[];
   readonly inject: NonNullable<AgentNetworkOptions['inject']>;
   readonly #hostOf: ReadonlyMap<NodeId, NodeId> | undefined;
 
-  constructor({ hosts, hostOf, inject = (act) => act() }: AgentNetworkOptions) {
+  constructor({ hosts, hostOf, inject = (act) => act() }: AgentNetworkOptions<Host>) {
     this.all = hosts;
     this.inject = inject;
     this.#hostOf = hostOf;
   }
 
-  of(nodes: readonly NodeId[]): NetworkHost[] {
+  of(nodes: readonly NodeId[]): Host[] {
     return this.all.filter(({ id }) => nodes.some((node) => this.#idOf(node) === id));
   }
 
   /** Calls `act` for each host at an end of the links. */
-  along<T>(links: readonly Link[], act: (host: NetworkHost, flows: Flow[]) => Promise<T>): Promise<T[]> {
+  along<T>(links: readonly Link[], act: (host: Host, flows: Flow[]) => Promise<T>): Promise<T[]> {
     return Promise.all(
       this.all.flatMap((host) => {
         const flows = this.#flowsOf(host, links);
@@ -102,7 +102,7 @@ class Hosts {
     );
   }
 
-  async sum(count: (host: NetworkHost) => Promise<number>, hosts = this.all): Promise<number> {
+  async sum(count: (host: Host) => Promise<number>, hosts = this.all): Promise<number> {
     return (await Promise.all(hosts.map(count))).reduce((sum, each) => sum + each, 0);
   }
 

@@ -15,6 +15,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { ExistingTests } from '../server/existing-tests.ts';
+import type { InterceptedLinks } from './links/intercepted-links.ts';
 
 /** One node across restarts, wherever its process runs. */
 export interface ManagedNode {
@@ -118,6 +119,8 @@ export interface NodeBackend {
   readonly faults: Omit<Faults, 'process'>;
   /** The nodes that each node has called. Set if each has a network namespace or a machine of its own. */
   callees?(): Promise<ReadonlyMap<NodeId, readonly NodeId[]>>;
+  /** Set if the run has step faults or proxy outages. */
+  readonly links?: InterceptedLinks | undefined;
   /** Makes the nodes' files durable. Set if the backend has faults that lose unsynced writes. */
   syncDisks?(): Promise<void>;
   /** Heals all faults of the backend. */

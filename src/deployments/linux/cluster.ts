@@ -89,6 +89,7 @@ export class RealCluster implements Cluster {
     this.#servers = serverAccess(spec, backend, state);
     const nodeViews = () => spec.nodes.map((id) => this.#viewOf(nodeOf(id)));
     this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
+    Object.defineProperty(this.view, 'steps', { get: () => backend.links?.steps });
     const supervisor =
       this.#servers === null ? undefined : realSupervisor(spec, backend, this.#servers, state.time);
     state.supervisor = supervisor;
@@ -98,6 +99,7 @@ export class RealCluster implements Cluster {
       this.#servers === null || untilClientsIdle(realClientActivity(this.#servers.clientPids));
     const faults = {
       ...backend.faults,
+      ...backend.links?.faultsFor(this),
       process: new NodeProcessFaults(nodeOf, supervisor),
       deploys: new RealDeployFaults({
         nodeOf,
@@ -150,6 +152,7 @@ export class RealCluster implements Cluster {
     await this.#unlessInterrupted(() => this.#servers?.setUp(afterTests));
     if (syncsFirstStart(this.#clientHost.spec))
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
+    await this.#backend.links?.clearSteps();
     if (this.#signal?.aborted) throw interruptedError();
     const meter = new CpuMeter(() => this.#backend.containerIds ?? []);
     // The meter's first look at the machine's processes is the slowest, and must not delay the load.
@@ -203,6 +206,7 @@ export class RealCluster implements Cluster {
 
   async heal(): Promise<void> {
     const { process } = this.faults;
+    await this.#unlessInterrupted(() => this.#backend.links?.heal());
     // The resume of a node that is down waits for its start, if one is in progress.
     const resume = ({ id, state }: NodeView): MaybePromise<unknown> =>
       state === 'down' ? this.#unlessInterrupted(() => process.resume([id])) : process.resume([id]);
@@ -262,6 +266,7 @@ export class RealCluster implements Cluster {
 
   async #close(): Promise<void> {
     this.#endWatch?.();
+    this.#backend.links?.close();
     this.#cpuWatch?.stop();
     this.time.stop();
     this.#state.isClosing = true;

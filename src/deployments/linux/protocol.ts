@@ -7,6 +7,7 @@ import type { Capability, DiskDamage, Strobe } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
+import type { LinkCalls } from './links/protocol.ts';
 import type { User } from './machine.ts';
 import type { Contact, NetworkCalls, SocketCalls } from './network/protocol.ts';
 import type { LimitCalls } from './resource-faults.ts';
@@ -77,7 +78,7 @@ export interface DiskSlowness {
 }
 
 /** Each call's argument and result. */
-export interface AgentCalls extends NetworkCalls, SocketCalls, LimitCalls {
+export interface AgentCalls extends NetworkCalls, SocketCalls, LinkCalls, LimitCalls {
   prepare(setup: AgentSetup): null;
   start(spec: HostSpec | ServerSpec): NodeStarted;
   kill(): number | null;

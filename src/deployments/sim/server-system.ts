@@ -21,7 +21,6 @@ import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
 import { REAL_DISK } from '../../runtimes/real-disk.ts';
 import { Kernel } from '../../sim/kernel/kernel.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
-import type { StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { declaredTests } from '../../target/declared-tests.ts';
 import { clientNodesOf, type ServerNode, SIMULATED_NET, serverTarget } from '../../target/server-target.ts';
@@ -67,7 +66,7 @@ interface ExitDetails {
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
   readonly faults: Pick<Faults, 'connections' | 'proxy' | 'dns' | 'steps'>;
-  readonly stepWatcher: StepWatcher | undefined;
+  readonly stepWatcher: SimStepFaults['watcher'] | undefined;
   readonly clientNodes: readonly NodeId[];
   readonly recovery: Recovery = {
     onFault: () => this.supervisor!.onFault(),

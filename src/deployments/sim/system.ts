@@ -10,12 +10,12 @@ import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Time } from '../../core/time.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
-import type { StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
+import type { SimStepFaults } from './faults/step-faults.ts';
 import type { GapGuard } from './guards/gap-guard.ts';
 import type { SimLateExits } from './late-exits.ts';
 import type { SimNode } from './node-set.ts';
@@ -29,7 +29,7 @@ export interface SimSystem {
     'members' | 'failpoints' | 'net' | 'connections' | 'proxy' | 'dns' | 'steps'
   >;
   /** Set if the run has step faults. */
-  readonly stepWatcher?: StepWatcher | undefined;
+  readonly stepWatcher?: SimStepFaults['watcher'] | undefined;
   readonly checkers?: readonly Checker[];
   readonly clientNodes?: readonly NodeId[];
   readonly invariants?: CheckResult | undefined;

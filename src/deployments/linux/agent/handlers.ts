@@ -7,6 +7,7 @@ import type { HostSpec } from '../../../env/real/host-protocol.ts';
 import { StartError } from '../../server/start-error.ts';
 import { RunningList } from '../cleanup/leftovers.ts';
 import type { Resource } from '../cleanup/resources.ts';
+import { linkHandlers } from '../links/interceptor.ts';
 import { NodeNetwork } from '../network/node-network.ts';
 import { NodeRunner } from '../node-runner.ts';
 import type { AgentSetup, FromAgent, Handlers, NodeStarted } from '../protocol.ts';
@@ -56,6 +57,7 @@ export class AgentHandlers {
     pause: () => this.#node.runner.pause(),
     resume: () => this.#node.runner.resume(),
     ...agentNetworkHandlers(() => this.#node),
+    ...linkHandlers(() => this.#node.network.interceptor),
     ...clockHandlers(() => this.#node),
     ...diskHandlers(() => this.#node),
     ...limitHandlers(() => this.#node),

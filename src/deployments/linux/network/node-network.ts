@@ -1,6 +1,7 @@
 /** The network faults of one node, as its agent or its sidecar injects them. */
 import type { Capability } from '../../../core/cluster.ts';
 import type { Resource } from '../cleanup/resources.ts';
+import { Interceptor } from '../links/interceptor.ts';
 import type { Handlers } from '../protocol.ts';
 import { Blackout } from './blackout.ts';
 import { ConnectionFilter } from './connection-filter.ts';
@@ -19,6 +20,7 @@ export class NodeNetwork {
   readonly shaper: PacketShaper;
   readonly connections: ConnectionFilter;
   readonly dns: DnsFilter;
+  readonly interceptor: Interceptor;
   readonly #traffic: Traffic;
   readonly #blackout: Blackout;
   readonly #tracking: RuleSet;
@@ -34,6 +36,7 @@ export class NodeNetwork {
     this.shaper = new PacketShaper(traffic, owner);
     this.connections = new ConnectionFilter(traffic, owner);
     this.dns = new DnsFilter(owner);
+    this.interceptor = new Interceptor(traffic, owner);
     this.#blackout = new Blackout(traffic, owner);
     this.#tracking = new RuleSet('track', owner);
   }
@@ -87,6 +90,7 @@ export class NodeNetwork {
 
   heal(): Promise<void> {
     const { firewall, shaper, connections, dns } = this;
+    this.interceptor.heal();
     return this.inTurn(async () => {
       const ofConnections = connections.stopResets().then(() => connections.stopDrops());
       await Promise.all([firewall.mend(), shaper.unshape(), ofConnections, dns.heal(), this.#blackout.end()]);
@@ -95,7 +99,7 @@ export class NodeNetwork {
 
   async remove(): Promise<void> {
     const all = [this.firewall, this.shaper, this.connections, this.dns, this.#blackout, this.#tracking];
-    await this.inTurn(() => Promise.allSettled(all.map((each) => each.remove())));
+    await this.inTurn(() => Promise.allSettled([...all, this.interceptor].map((each) => each.remove())));
   }
 }
 

@@ -14,8 +14,18 @@ import { OWN_MARK, SocketRelay } from './socket-relay.ts';
 
 /** From linux/netlink.h and linux/netfilter/nfnetlink_queue.h. */
 const MESSAGE = { error: 2, packet: 0x300, verdict: 0x301, config: 0x302 } as const;
-const ATTRIBUTE = { packetHeader: 1, verdict: 2, payload: 10, command: 1, copy: 2, length: 3 } as const;
+const ATTRIBUTE = {
+  packetHeader: 1,
+  verdict: 2,
+  payload: 10,
+  command: 1,
+  copy: 2,
+  length: 3,
+  mask: 4,
+  flags: 5,
+} as const;
 const [REQUEST, ACKNOWLEDGE] = [1, 4];
+const GSO_FLAG = 4;
 const [DROP, ACCEPT] = [0, 1];
 const [BIND, COPY_PACKET, LOCAL_OUT_HOOK] = [1, 2, 3];
 const [NETLINK_HEADER_BYTES, HEADER_BYTES] = [16, 20];
@@ -39,12 +49,15 @@ export interface QueuedPacket extends Packet {
 export class PacketQueue {
   readonly #number: number;
   readonly #onPacket: (packet: QueuedPacket) => void;
+  readonly #flags: number;
   #relay: SocketRelay | undefined;
   #opened: Promise<void> | undefined;
   #onBound: (errno: number) => void = () => {};
   #failure: string | undefined;
 
-  constructor(number: number, onPacket: (packet: QueuedPacket) => void) {
+  /** With `isUnsegmented`, a large write arrives in few packets. `send` cannot resend those. */
+  constructor(number: number, onPacket: (packet: QueuedPacket) => void, { isUnsegmented = false } = {}) {
+    this.#flags = isUnsegmented ? GSO_FLAG : 0;
     this.#number = number;
     this.#onPacket = onPacket;
   }
@@ -77,6 +90,8 @@ export class PacketQueue {
       attribute(ATTRIBUTE.command, Buffer.from([BIND, 0, 0, 0])),
       attribute(ATTRIBUTE.copy, Buffer.concat([bigEndian(PACKET_BYTES_MAX), Buffer.from([COPY_PACKET])])),
       attribute(ATTRIBUTE.length, bigEndian(PACKETS_MAX)),
+      attribute(ATTRIBUTE.mask, bigEndian(GSO_FLAG)),
+      attribute(ATTRIBUTE.flags, bigEndian(this.#flags)),
     ]);
     return new Promise((resolve) => {
       this.#onBound = (errno) => {

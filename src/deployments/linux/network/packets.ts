@@ -4,6 +4,7 @@ import type { Endpoint } from './protocol.ts';
 export const TCP = 6;
 export const UDP = 17;
 /** TCP flags. */
+export const FIN = 0x01;
 export const SYN = 0x02;
 export const RST = 0x04;
 export const ACK = 0x10;
@@ -11,6 +12,7 @@ export const ACK = 0x10;
 const IP_HEADER_BYTES = 20;
 const TCP_HEADER_BYTES = 20;
 const UDP_HEADER_BYTES = 8;
+const WINDOW_BYTES = 0xffff;
 const TIME_TO_LIVE = 64;
 
 /** Fields that the protocol does not have are 0. */
@@ -34,7 +36,7 @@ export function parsePacket(bytes: Buffer): Packet {
   const isTcp = isFirstFragment && protocol === TCP && body.length >= TCP_HEADER_BYTES;
   const isUdp = isFirstFragment && protocol === UDP && body.length >= UDP_HEADER_BYTES;
   const endpoint = (addressAt: number, portAt: number): Endpoint => ({
-    address: bytes.subarray(addressAt, addressAt + 4).join('.'),
+    address: `${bytes[addressAt]}.${bytes[addressAt + 1]}.${bytes[addressAt + 2]}.${bytes[addressAt + 3]}`,
     port: isTcp || isUdp ? body.readUInt16BE(portAt) : 0,
   });
   return {
@@ -50,19 +52,20 @@ export function parsePacket(bytes: Buffer): Packet {
   };
 }
 
-/** A TCP segment without data. */
 export function tcpPacket(
   from: Endpoint,
   to: Endpoint,
   flags: number,
   sequence: number,
   acknowledged = 0,
+  payload: Uint8Array = Buffer.alloc(0),
 ): Buffer {
-  const segment = Buffer.alloc(TCP_HEADER_BYTES);
+  const segment = Buffer.concat([Buffer.alloc(TCP_HEADER_BYTES), payload]);
   segment.writeUInt32BE(sequence, 4);
   segment.writeUInt32BE(acknowledged, 8);
   segment[12] = (TCP_HEADER_BYTES / 4) << 4;
   segment[13] = flags;
+  if ((flags & (ACK | RST)) === ACK) segment.writeUInt16BE(WINDOW_BYTES, 14);
   return ipPacket(from, to, TCP, segment);
 }
 

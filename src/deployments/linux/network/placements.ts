@@ -11,6 +11,7 @@ export const PLACEMENTS = {
   shape: { table: 'mangle', in: 'INPUT', out: 'POSTROUTING' },
   tcp: { table: 'mangle', in: 'PREROUTING', out: 'OUTPUT' },
   dns: { table: 'raw', in: 'PREROUTING', out: 'OUTPUT' },
+  link: { table: 'security', in: 'INPUT', out: 'OUTPUT' },
 } as const;
 
 /** The table of a chain named `FAULTLINE-ID-PURPOSE-DIRECTION`, or `FAULTLINE-ID` by an earlier version. */

@@ -1,6 +1,7 @@
 /** The calls that the agent in a Compose sidecar and the one in a Kubernetes pod have in common. */
 import { assert } from '../../../core/errors.ts';
 import { sendToControl } from '../../linux/agent/agent-process.ts';
+import { linkHandlers } from '../../linux/links/interceptor.ts';
 import { EgressFilter } from '../../linux/network/egress-filter.ts';
 import { NodeNetwork, networkHandlers } from '../../linux/network/node-network.ts';
 import type { Handlers } from '../../linux/protocol.ts';
@@ -17,6 +18,7 @@ export class Sidecar {
   readonly handlers: Handlers<SidecarCalls> = {
     prepare: (setup) => this.#prepare(setup),
     ...networkHandlers(() => this.network),
+    ...linkHandlers(() => this.network.interceptor),
     filterEgress: (rules) => this.network.inTurn(() => this.#egress.apply(rules)).then(() => null),
     decideEgress: ({ contact, isAllowed }) => {
       this.#egress.decide(contact, isAllowed);

@@ -6,6 +6,7 @@ import type {
   NetworkSetup,
   SocketCalls,
 } from '../../linux/network/protocol.ts';
+import type { LinkCalls } from '../../linux/links/protocol.ts';
 
 export interface SidecarSetup {
   readonly outputDirectory: string;
@@ -26,7 +27,7 @@ export interface PortState {
   readonly status: number | null;
 }
 
-export interface SidecarCalls extends NetworkCalls, SocketCalls {
+export interface SidecarCalls extends NetworkCalls, SocketCalls, LinkCalls {
   prepare(setup: SidecarSetup): null;
   /** From then on, the agent reports each connection to another address, and holds it for a decision. */
   filterEgress(rules: EgressRules): null;

@@ -3,6 +3,7 @@
  * acknowledgements: the sender waits for Linux's retransmission timeout, and later data queues behind the
  * lost segment. Flow control is by credit, which the receiver returns as its program reads.
  */
+import { ABANDONED_AFTER_NS } from '../../../core/faults/protocol-step.ts';
 import type { ConnectionEnding } from '../../../core/faults/proxy-outage.ts';
 import type { Flow } from '../../../core/program-action.ts';
 import { hashBytes, hashString } from '../../../core/random.ts';
@@ -57,9 +58,6 @@ const CORK_MS = 200;
 
 /** The time that a middlebox takes to respond with a reset. */
 const MIDDLEBOX_MS = 0.2;
-
-/** A program that closes sooner after a write has not waited for a reply, as after a logout. */
-const ABANDONED_AFTER_NS = 10e6;
 
 /** A middlebox discards the packets of a `dropped` connection, and rejects those of a `forgotten` one. */
 type Path = 'open' | 'dropped' | 'forgotten';

@@ -1,24 +1,18 @@
 import { expect, it } from 'vitest';
-import {
-  redisCommand as command,
-  postgresPacket as packet,
-  STARTUP,
-  TRAFFIC,
-} from '../../../protocols/testing/traffic.ts';
-import type { Endpoint } from '../net/tcp.ts';
+import { redisCommand as command, postgresPacket as packet, STARTUP, TRAFFIC } from '../testing/traffic.ts';
 import { type StepEvent, StepWatcher } from './step-watcher.ts';
 
 /** A write starts with `>` for the client or `<` for the server. */
 function watch(writes: readonly string[]) {
   const [events, handshakes]: [StepEvent[], StepEvent[]] = [[], []];
   const watcher = new StepWatcher(
-    (event) => events.push(event),
-    (event) => handshakes.push(event),
+    () => ({ node: 'api', isFromClient: false }),
+    (event) => (event.step.isHandshake ? handshakes : events).push(event),
   );
-  const client = { crossesNetwork: true, isActiveOpen: true, machine: { id: 'api' } };
-  const server = { crossesNetwork: true, peer: client, readByteCount: Number.POSITIVE_INFINITY };
+  const client = { isActiveOpen: true, peer: null, readByteCount: 0, reconnectedNs: -1 };
+  const server = { isActiveOpen: false, peer: client, readByteCount: Infinity, reconnectedNs: -1 };
   for (const write of writes)
-    watcher.onWrite((write[0] === '>' ? client : server) as Endpoint, Buffer.from(write.slice(1), 'latin1'));
+    watcher.onWrite(write[0] === '>' ? client : server, Buffer.from(write.slice(1), 'latin1'));
   return { watcher, events, handshakes };
 }
 

@@ -1,22 +1,35 @@
 /** Follows the requests and replies on all TCP connections between machines, and lists the distinct steps. */
-import type { ProtocolStep, StepFault } from '../../../core/faults/protocol-step.ts';
-import type { Call } from '../../../protocols/call.ts';
-import { ConnectionDecoder } from '../../../protocols/decoder.ts';
-import { FormerNamer } from '../../../protocols/former-names.ts';
-import type { Endpoint } from '../net/tcp.ts';
+import type { ProtocolStep, StepFault } from '../../core/faults/protocol-step.ts';
+import type { Call } from '../call.ts';
+import { ConnectionDecoder } from '../decoder.ts';
+import { FormerNamer } from '../former-names.ts';
 
 /** Bounds the list if a program puts values into its requests that are not recognized as such. */
 const STEPS_MAX = 200;
 /** Bounds the memory of a connection whose requests get no replies. */
 const UNANSWERED_MAX = 64;
 
+/** One end of a simulated or a real connection. */
+export interface WatchedEnd {
+  readonly isActiveOpen: boolean;
+  /** Null until the server's kernel has seen the connection. */
+  readonly peer: WatchedEnd | null;
+  /** The bytes of the peer that have reached this end. */
+  readonly readByteCount: number;
+  /** If this end opened its connection in place of a lost one: when that succeeded. Otherwise -1. */
+  readonly reconnectedNs: number;
+}
+
+/** The node to which the steps of a connection belong. */
+export type StepOwner = Pick<ProtocolStep, 'node' | 'isFromClient'>;
+
 /** A program is about to send the request or the reply of a step. */
-export interface StepEvent {
+export interface StepEvent<End extends WatchedEnd = WatchedEnd> {
   readonly step: ProtocolStep;
   /** The request's name in release 0.3.0, if that was another. */
   readonly formerName?: string | undefined;
   readonly at: StepFault['at'];
-  readonly sender: Endpoint;
+  readonly sender: End;
   /** The bytes of the write. */
   readonly data: Uint8Array;
   /** Where the request or the reply begins in `data`, or 0 if it began in an earlier write. */
@@ -24,6 +37,7 @@ export interface StepEvent {
 }
 
 interface Conversation {
+  readonly owner: StepOwner;
   readonly decoder: ConnectionDecoder;
   readonly formerNamer: FormerNamer;
   /** The calls whose request or reply the decoder has found in the current write. */
@@ -34,19 +48,19 @@ interface Conversation {
   readonly unanswered: { readonly step: ProtocolStep; readonly offset: number }[];
 }
 
-export class StepWatcher {
-  readonly #onStep: (event: StepEvent) => void;
-  readonly #onHandshake: ((event: StepEvent) => void) | undefined;
+export class StepWatcher<End extends WatchedEnd> {
+  readonly #ownerOf: (opener: End) => StepOwner;
+  readonly #onStep: (event: StepEvent<End>) => void;
   /** By the end that opened the connection, which is taken for the one that sends requests. */
-  readonly #conversations = new WeakMap<Endpoint, Conversation>();
+  readonly #conversations = new WeakMap<End, Conversation>();
   readonly #steps = new Map<string, ProtocolStep>();
   readonly #handshakeSteps = new Map<string, ProtocolStep>();
   readonly #formerNames = new WeakMap<Call, string>();
   #isStopped = false;
 
-  constructor(onStep: (event: StepEvent) => void, onHandshake?: (event: StepEvent) => void) {
+  constructor(ownerOf: (opener: End) => StepOwner, onStep: (event: StepEvent<End>) => void) {
+    this.#ownerOf = ownerOf;
     this.#onStep = onStep;
-    this.#onHandshake = onHandshake;
   }
 
   /** In the order in which they first occurred, without handshakes. */
@@ -59,6 +73,10 @@ export class StepWatcher {
     return [...this.#handshakeSteps.values()];
   }
 
+  get allSteps(): readonly ProtocolStep[] {
+    return [...this.steps, ...this.handshakeSteps];
+  }
+
   /** Forgets the steps so far, such as those that create a schema, which no fault could meet again. */
   clear(): void {
     this.#steps.clear();
@@ -69,19 +87,20 @@ export class StepWatcher {
     this.#isStopped = true;
   }
 
-  onWrite(sender: Endpoint, data: Uint8Array): void {
-    if (this.#isStopped || !sender.crossesNetwork) return;
-    const conversation = this.#conversationOf(sender.isActiveOpen ? sender : sender.peer!);
+  onWrite(sender: End, data: Uint8Array): void {
+    if (this.#isStopped) return;
+    const conversation = this.#conversationOf(sender.isActiveOpen ? sender : (sender.peer as End));
     if (sender.isActiveOpen) this.#onRequests(sender, data, conversation);
     else this.#onReplies(sender, data, conversation);
   }
 
-  #conversationOf(opener: Endpoint): Conversation {
-    if (!this.#conversations.has(opener)) this.#conversations.set(opener, newConversation());
+  #conversationOf(opener: End): Conversation {
+    if (!this.#conversations.has(opener))
+      this.#conversations.set(opener, newConversation(this.#ownerOf(opener)));
     return this.#conversations.get(opener)!;
   }
 
-  #onRequests(sender: Endpoint, data: Uint8Array, conversation: Conversation): void {
+  #onRequests(sender: End, data: Uint8Array, conversation: Conversation): void {
     const { decoder, found, unanswered, requestBytes } = conversation;
     decoder.write('client', data);
     conversation.requestBytes += data.length;
@@ -90,29 +109,29 @@ export class StepWatcher {
     if (decoder.protocol === undefined || (decoder.isOpaque('client') && decoder.protocol !== 'http'))
       requests.push(undefined);
     for (const call of requests) {
-      const step = protocolStep(sender, call);
+      const step = protocolStep(conversation.owner, call);
       const formerName = call && this.#recordFormerName(call, conversation);
       this.#list(step, formerName);
       if (call === undefined || decoder.isOpaque('server')) unanswered.push({ step, offset: requestBytes });
       if (unanswered.length > UNANSWERED_MAX) unanswered.shift();
       const offset = Math.max(0, (call?.request.start ?? 0) - requestBytes);
-      this.#report({ step, formerName, at: 'request', sender, data, offset });
+      this.#onStep({ step, formerName, at: 'request', sender, data, offset });
     }
   }
 
-  #onReplies(sender: Endpoint, data: Uint8Array, conversation: Conversation): void {
+  #onReplies(sender: End, data: Uint8Array, conversation: Conversation): void {
     const { decoder, found, unanswered, replyBytes } = conversation;
     decoder.write('server', data);
     conversation.replyBytes += data.length;
     for (const call of found.splice(0)) {
-      const step = protocolStep(sender.peer!, call);
+      const step = protocolStep(conversation.owner, call);
       if (!hasRequest(call)) this.#list(step);
       const offset = Math.max(0, call.reply!.start - replyBytes);
-      this.#report({ step, formerName: this.#formerNames.get(call), at: 'reply', sender, data, offset });
+      this.#onStep({ step, formerName: this.#formerNames.get(call), at: 'reply', sender, data, offset });
     }
     // An opaque write counts as the reply to every request that the server has read by then.
     while (unanswered.length > 0 && unanswered[0]!.offset < sender.readByteCount)
-      this.#report({ step: unanswered.shift()!.step, at: 'reply', sender, data, offset: 0 });
+      this.#onStep({ step: unanswered.shift()!.step, at: 'reply', sender, data, offset: 0 });
   }
 
   #recordFormerName(call: Call, { formerNamer }: Conversation): string | undefined {
@@ -132,21 +151,24 @@ export class StepWatcher {
     if (formerNames.size < STEPS_MAX && !formerNames.has(formerName))
       steps.set(key, { ...listed, formerNames: new Set(formerNames).add(formerName) });
   }
-
-  #report(event: StepEvent): void {
-    if (event.step.isHandshake) this.#onHandshake?.(event);
-    else this.#onStep(event);
-  }
 }
 
-function newConversation(): Conversation {
+function newConversation(owner: StepOwner): Conversation {
   const found: Call[] = [];
   const decoder = new ConnectionDecoder({
     omitsValues: true,
     onRequest: (call) => isStep(call) && hasRequest(call) && found.push(call),
     onReply: (call) => isStep(call) && found.push(call),
   });
-  return { decoder, formerNamer: new FormerNamer(), found, requestBytes: 0, replyBytes: 0, unanswered: [] };
+  return {
+    owner,
+    decoder,
+    formerNamer: new FormerNamer(),
+    found,
+    requestBytes: 0,
+    replyBytes: 0,
+    unanswered: [],
+  };
 }
 
 function isStep({ isHandshake, isControl, name }: Call): boolean {
@@ -159,9 +181,7 @@ function hasRequest({ request }: Call): boolean {
 }
 
 /** Without a call, the step is a write that could not be decoded. */
-function protocolStep({ machine, peerMachine }: Endpoint, call: Call | undefined): ProtocolStep {
-  const isFromClient = machine.storage === null;
-  const node = (isFromClient ? peerMachine : machine).id;
+function protocolStep({ node, isFromClient }: StepOwner, call: Call | undefined): ProtocolStep {
   if (call === undefined) return { name: 'data', hasEffect: true, node, isFromClient };
   const { name, hasEffect, protocol, isHandshake } = call;
   return { name, hasEffect, node, isFromClient, protocol, isHandshake };

@@ -1,0 +1,47 @@
+/** The calls with which the control process has an agent intercept the connections of its node. */
+import type { Capability } from '../../../core/cluster.ts';
+import type { ProtocolStep, StepFault, StepHit } from '../../../core/faults/protocol-step.ts';
+import type { ProxyOutage } from '../../../core/faults/proxy-outage.ts';
+import type { NodeId } from '../../../core/node.ts';
+import type { Flow } from '../network/protocol.ts';
+
+/** Only a deployment that gives each node a network namespace of the run's own may offer these. */
+export const LINK_CAPABILITIES: readonly Capability[] = ['net.steps', 'net.proxy'];
+
+/** A message that a fault has matched. The agent holds the message until it gets a `StepDecision`. */
+export interface StepMatch {
+  readonly matchId: number;
+  readonly faultId: number;
+  /** Only the control process has the run's clock, and sets the time. */
+  readonly hit: StepHit;
+}
+
+export interface StepDecision {
+  readonly matchId: number;
+  /** After `skip`, the fault waits for another message. After `spent`, the match counts against `times`. */
+  readonly verdict: 'inject' | 'skip' | 'spent';
+}
+
+export interface LinkReport {
+  readonly matches: readonly StepMatch[];
+  /** The node's decoded steps so far, with handshakes. */
+  readonly steps: readonly ProtocolStep[];
+  /** The flows on which the agent has seen traffic that it cannot decode. */
+  readonly undecoded: readonly Flow[];
+}
+
+export interface LinkCalls {
+  /** Must precede the start of the node, because a connection is followed from its first packet. */
+  intercept(setup: { readonly node: NodeId; readonly decodes: boolean }): null;
+  /** Responds at once to a match, and otherwise after a short wait. */
+  linkReport(): LinkReport;
+  clearSteps(): null;
+  armStep(armed: { readonly faultId: number; readonly fault: StepFault }): null;
+  /** Returns what the fault did besides, or null if the fault did not affect the connection. */
+  decideStep(decision: StepDecision): Pick<StepHit, 'othersEnded'> | null;
+  disarmSteps(): null;
+  /** Returns the number of established connections that have ended. */
+  failProxy(request: { readonly flows: readonly Flow[]; readonly outage: ProxyOutage }): number;
+  /** Returns the number of connections that the outages have accepted. */
+  healProxy(): number;
+}

@@ -1,0 +1,114 @@
+/** The control process's part of step faults: it decides each match, and pauses, kills and restores nodes. */
+import type { Cluster, Effect, StepFaults } from '../../../core/cluster.ts';
+import type { ProtocolStep, StepFault } from '../../../core/faults/protocol-step.ts';
+import type { NodeId } from '../../../core/node.ts';
+import { type FaultHits, healEffect, isSpent } from '../../../protocols/steps/armed-steps.ts';
+import type { AgentClient } from '../agent-client.ts';
+import type { Hosts, NetworkHost } from '../agent-net.ts';
+import type { NetworkCalls } from '../network/protocol.ts';
+import type { LinkCalls, StepDecision, StepMatch } from './protocol.ts';
+
+export interface LinkHost extends NetworkHost {
+  readonly agent: Pick<AgentClient<NetworkCalls & LinkCalls>, 'call'>;
+}
+
+export interface RealStepParts {
+  readonly hosts: Hosts<LinkHost>;
+  readonly cluster: Pick<Cluster, 'faults' | 'view' | 'time'>;
+  readonly seenSteps: () => readonly ProtocolStep[];
+  readonly onFailure: (error: unknown) => void;
+}
+
+interface Armed extends FaultHits {
+  /** The matches of one fault are decided in turn, so that several nodes cannot exceed its `times`. */
+  decided: Promise<void>;
+  isLifted: boolean;
+}
+
+export class RealStepFaults implements StepFaults {
+  readonly #parts: RealStepParts;
+  readonly #armed = new Map<number, Armed>();
+  /** The resumes and restarts that are not due yet. A heal performs them at once. */
+  readonly #pending = new Map<NodeJS.Timeout, () => unknown>();
+  readonly #restoring = new Set<Promise<unknown>>();
+  #faultCount = 0;
+  #isClosed = false;
+
+  constructor(parts: RealStepParts) {
+    this.#parts = parts;
+  }
+
+  async arm(fault: StepFault): Promise<Effect> {
+    const { hosts } = this.#parts;
+    const faultId = this.#faultCount++;
+    this.#armed.set(faultId, { fault, hits: [], decided: Promise.resolve(), isLifted: false });
+    await hosts.inject(() =>
+      Promise.all(hosts.of(fault.nodes).map(({ agent }) => agent.call('armStep', { faultId, fault }))),
+    );
+    return { count: 0, evidence: {} };
+  }
+
+  async heal(): Promise<Effect> {
+    await this.lift();
+    const effect = healEffect([...this.#armed.values()], this.#parts.seenSteps());
+    this.#armed.clear();
+    return effect;
+  }
+
+  /** Ends the faults, and retains their hits for `heal`. */
+  async lift(): Promise<void> {
+    const all = [...this.#armed.values()];
+    for (const armed of all) armed.isLifted = true;
+    await Promise.all(all.map(({ decided }) => decided));
+    await Promise.all(this.#parts.hosts.all.map(({ agent }) => agent.call('disarmSteps', undefined)));
+    for (const timer of this.#pending.keys()) this.#restore(timer);
+    await Promise.all(this.#restoring);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const timer of this.#pending.keys()) clearTimeout(timer);
+  }
+
+  /** The match of a lifted fault needs no decision, because `disarmSteps` releases its message. */
+  onMatch(host: LinkHost, match: StepMatch): void {
+    const armed = this.#armed.get(match.faultId);
+    if (armed === undefined || armed.isLifted) return;
+    armed.decided = armed.decided.then(() => this.#decide(host, match, armed)).catch(this.#parts.onFailure);
+  }
+
+  async #decide({ agent }: LinkHost, { matchId, hit }: StepMatch, armed: Armed): Promise<void> {
+    const { action, durationMs = 0 } = armed.fault;
+    const { time, faults } = this.#parts.cluster;
+    const atMs = time.nowNs() / 1e6;
+    const verdict = isSpent(armed) ? 'spent' : await this.#actOnNode(action, hit.node);
+    const outcome = await agent.call('decideStep', { matchId, verdict });
+    const hasHitNode = verdict === 'inject' && (action === 'pause' || action === 'kill');
+    if (hasHitNode || outcome !== null) armed.hits.push({ ...hit, atMs, ...outcome });
+    if (!hasHitNode || this.#isClosed) return;
+    const timer = setTimeout(() => this.#restore(timer), durationMs);
+    this.#pending.set(timer, () =>
+      action === 'pause'
+        ? faults.process!.resume([hit.node])
+        : faults.process!.start([hit.node], { skipsExited: true }),
+    );
+  }
+
+  async #actOnNode(action: StepFault['action'], node: NodeId): Promise<StepDecision['verdict']> {
+    const { view, faults } = this.#parts.cluster;
+    if (action !== 'pause' && action !== 'kill') return 'inject';
+    // A node that has died, or is still starting, belongs to the fault or the supervisor that restarts it.
+    if (view.nodes.find(({ id }) => id === node)?.state === 'down') return 'skip';
+    return (await faults.process![action]([node])).count > 0 ? 'inject' : 'skip';
+  }
+
+  #restore(timer: NodeJS.Timeout): void {
+    const restored: Promise<unknown> = Promise.resolve()
+      .then(this.#pending.get(timer))
+      .catch(this.#parts.onFailure)
+      .finally(() => this.#restoring.delete(restored));
+    clearTimeout(timer);
+    this.#pending.delete(timer);
+    this.#restoring.add(restored);
+  }
+}
