@@ -48,13 +48,13 @@ const CHANGES: readonly (readonly [RegExp, Access['change']])[] = [
   [/^([HX]?DEL|UNLINK|[LSZ]REM\w*|[LX]TRIM|XACK|FLUSH(ALL|DB))$/, 'removes'],
 ];
 
-let loaded: { readonly table: Table; readonly api: typeof import('@ioredis/commands') } | undefined;
+type Library = { readonly table: Table } & Pick<typeof import('@ioredis/commands'), 'getKeyIndexes'>;
+
+let loaded: Library | undefined;
 
 /** The package's functions do not give the flags of subcommands, so its table is read too. */
-function library(): NonNullable<typeof loaded> {
-  if (loaded !== undefined) return loaded;
-  const require = createRequire(import.meta.url);
-  loaded = { table: require('@ioredis/commands/built/commands.json'), api: require('@ioredis/commands') };
+function library(): Library {
+  loaded ??= createRequire(import.meta.url)('#redis-commands') as Library;
   return loaded;
 }
 
@@ -98,12 +98,12 @@ function tableEntry(table: Table, name = ''): TableEntry | undefined {
 
 function commandKeys(command: string, args: readonly string[]): string[] {
   if (PUBLISH.test(command)) return args.slice(0, 1);
-  const { table, api } = library();
+  const { table, getKeyIndexes } = library();
   if (tableEntry(table, command) === undefined) return [];
   // The library allocates as many keys as one of the first two arguments announces.
   const limit = Math.min(args.length, KEYS_MAX);
   const bounded = args.map((each, i) => (i < 2 && Number(each) > limit ? limit : each));
-  return api.getKeyIndexes(command.toLowerCase(), bounded).flatMap((i) => args[i] ?? []);
+  return getKeyIndexes(command.toLowerCase(), bounded).flatMap((i) => args[i] ?? []);
 }
 
 function commandAccess(command: string, subcommand: string | undefined, keys: readonly string[]): Access {

@@ -4,7 +4,7 @@ import { CLIENTS } from '../../src/core/cluster.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 import { LEASE_MS } from '../../src/deployments/linux/protocol.ts';
 import type { StepFault } from '../../src/index.ts';
-import { redisCommand } from '../../src/protocols/testing/traffic.ts';
+import { postgresPacket, redisCommand, STARTUP } from '../../src/protocols/testing/traffic.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 import { until } from './echo-cluster.ts';
 import { eventsOf, PORT, ProbeCluster } from './probe-cluster.ts';
@@ -130,6 +130,13 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect(await server.seen()).toMatchObject({ text: GET, events: [] });
       await faults.steps.heal();
       expect(await server.ended()).toMatchObject({ text: GET + INCR, events: ['end'] });
+    });
+
+    test('the agent decodes SQL, and lists its steps without values', async () => {
+      await request(probes, STARTUP + postgresPacket('Q', 'UPDATE t SET n = 7\0'));
+      const sql = () => probes.cluster.view.steps.filter(({ protocol }) => protocol === 'postgres');
+      await until(() => sql().length > 0);
+      expect(sql()).toMatchObject([{ node: 'n1', name: 'UPDATE t SET n = ?', isFromClient: false }]);
     });
 
     test('several nodes share the count of one fault', async () => {

@@ -74,7 +74,7 @@ describe.runIf(available)(titled('after SIGKILL of the control process', reason)
       const run = user.start(`${RUN} --on netns -t 120 --nemesis ${nemeses}`);
       let namespaces: unknown[];
       try {
-        await until(() => /"info".*"start-/.test(historyText(user)), 100);
+        await until(() => run.exitCode !== null || /"info".*"start-/.test(historyText(user)), 100);
         const agents = execFileSync('pgrep', ['-P', String(run.pid), '-f', 'agent.js'], { encoding: 'utf8' })
           .trim()
           .split('\n');

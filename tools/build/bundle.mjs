@@ -32,6 +32,7 @@ async function bundle() {
     writeBundle('entries/handlebars.mjs'),
     // CommonJS, because a decoder loads it synchronously when it meets its first SQL statement.
     writeBundle('entries/sql-tokenizer.mjs', { resolve: { alias: { 'sql-formatter/lexer': lexer } } }, 'cjs'),
+    writeBundle('entries/redis-commands.mjs', {}, 'cjs'),
     writeBundle('entries/standalone.mjs', {
       // Lets the bundle drop the parts of the SDK that no checker uses.
       treeshake: { moduleSideEffects: false },

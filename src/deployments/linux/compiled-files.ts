@@ -9,12 +9,16 @@ export interface CodeIdentity {
   readonly hash: string;
 }
 
+/** The protocol decoders load these bundles, and an agent runs the decoders. */
+const DECODER_BUNDLES = ['dist/bundle/redis-commands.cjs', 'dist/bundle/sql-tokenizer.cjs'];
+
 /** The files that node processes can load, which excludes reports and benchmarks. */
 export function compiledFiles(): string[] {
   return ['checkers', 'src', 'targets', 'workloads']
     .flatMap((dir) => readdirSync(join(ROOT, 'dist', dir), { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile() && entry.name.endsWith('.js'))
     .map((entry) => relative(ROOT, join(entry.parentPath, entry.name)))
+    .concat(DECODER_BUNDLES)
     .sort();
 }
 

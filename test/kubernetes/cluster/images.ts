@@ -68,7 +68,8 @@ function compiledFiles(): Files {
     readdirSync(path.join(ROOT, directory), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.js'))
       .map((name) => path.join(directory, name));
-  const names = ['package.json', ...COMPILED.flatMap((name) => below(`dist/${name}`)).sort()];
+  const bundles = ['dist/bundle/redis-commands.cjs', 'dist/bundle/sql-tokenizer.cjs'];
+  const names = ['package.json', ...bundles, ...COMPILED.flatMap((name) => below(`dist/${name}`)).sort()];
   return new Map(names.map((name) => [`opt/faultline/${name}`, readFileSync(path.join(ROOT, name))]));
 }
 

@@ -89,7 +89,7 @@ export class RealStepFaults implements StepFaults {
     const timer = setTimeout(() => this.#restore(timer), durationMs);
     this.#pending.set(timer, () =>
       action === 'pause'
-        ? faults.process!.resume([hit.node])
+        ? faults.process!.resume!([hit.node])
         : faults.process!.start([hit.node], { skipsExited: true }),
     );
   }
@@ -99,7 +99,7 @@ export class RealStepFaults implements StepFaults {
     if (action !== 'pause' && action !== 'kill') return 'inject';
     // A node that has died, or is still starting, belongs to the fault or the supervisor that restarts it.
     if (view.nodes.find(({ id }) => id === node)?.state === 'down') return 'skip';
-    return (await faults.process![action]([node])).count > 0 ? 'inject' : 'skip';
+    return (await faults.process![action]!([node])).count > 0 ? 'inject' : 'skip';
   }
 
   #restore(timer: NodeJS.Timeout): void {

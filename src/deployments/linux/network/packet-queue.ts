@@ -50,6 +50,8 @@ export class PacketQueue {
   readonly #number: number;
   readonly #onPacket: (packet: QueuedPacket) => void;
   readonly #flags: number;
+  /** Every verdict reuses this message, which the relay copies. */
+  readonly #verdict: Buffer;
   #relay: SocketRelay | undefined;
   #opened: Promise<void> | undefined;
   #onBound: (errno: number) => void = () => {};
@@ -60,6 +62,7 @@ export class PacketQueue {
     this.#flags = isUnsegmented ? GSO_FLAG : 0;
     this.#number = number;
     this.#onPacket = onPacket;
+    this.#verdict = this.#message(MESSAGE.verdict, REQUEST, [attribute(ATTRIBUTE.verdict, bigEndian(0, 0))]);
   }
 
   /** The end of a rule that sends packets here. */
@@ -86,13 +89,14 @@ export class PacketQueue {
   #bind(): Promise<void> {
     const relay = new SocketRelay((message) => this.#onMessage(message));
     this.#relay = relay;
-    this.#request(MESSAGE.config, REQUEST | ACKNOWLEDGE, [
+    const configuration = this.#message(MESSAGE.config, REQUEST | ACKNOWLEDGE, [
       attribute(ATTRIBUTE.command, Buffer.from([BIND, 0, 0, 0])),
       attribute(ATTRIBUTE.copy, Buffer.concat([bigEndian(PACKET_BYTES_MAX), Buffer.from([COPY_PACKET])])),
       attribute(ATTRIBUTE.length, bigEndian(PACKETS_MAX)),
       attribute(ATTRIBUTE.mask, bigEndian(GSO_FLAG)),
       attribute(ATTRIBUTE.flags, bigEndian(this.#flags)),
     ]);
+    relay.sendNetlink(configuration);
     return new Promise((resolve) => {
       this.#onBound = (errno) => {
         this.#onBound = () => {};
@@ -111,33 +115,46 @@ export class PacketQueue {
     const type = view.getUint16(4, IS_LITTLE_ENDIAN);
     if (type === MESSAGE.error) this.#onBound(view.getInt32(NETLINK_HEADER_BYTES, IS_LITTLE_ENDIAN));
     if (type !== MESSAGE.packet) return;
-    const attributes = attributesOf(message);
-    const header = attributes.get(ATTRIBUTE.packetHeader)!;
+    const header = attributeValue(message, view, ATTRIBUTE.packetHeader);
     const id = header.readUInt32BE();
-    const decide = (verdict: number) => (): void =>
-      this.#request(MESSAGE.verdict, REQUEST, [attribute(ATTRIBUTE.verdict, bigEndian(verdict, id))]);
-    const packet = parsePacket(attributes.get(ATTRIBUTE.payload)!);
-    const { source, destination } = packet;
+    const packet = parsePacket(attributeValue(message, view, ATTRIBUTE.payload));
+    const { bytes, length, protocol, source, destination, flags, sequence, acknowledged, payload } = packet;
     const isOutgoing = header[6]! >= LOCAL_OUT_HOOK;
+    // V8 is slow to add fields to a spread, and this runs for every packet of an intercepted link.
     this.#onPacket({
-      ...packet,
+      bytes,
+      length,
+      protocol,
+      source,
+      destination,
+      flags,
+      sequence,
+      acknowledged,
+      payload,
       direction: isOutgoing ? 'out' : 'in',
       connection: isOutgoing
         ? { local: source, remote: destination }
         : { local: destination, remote: source },
-      accept: decide(ACCEPT),
-      drop: decide(DROP),
+      accept: () => this.#decide(id, ACCEPT),
+      drop: () => this.#decide(id, DROP),
     });
   }
 
-  #request(type: number, flags: number, attributes: readonly Buffer[]): void {
+  #decide(id: number, verdict: number): void {
+    const message = this.#verdict;
+    message.writeUInt32BE(verdict, message.length - 8);
+    message.writeUInt32BE(id, message.length - 4);
+    this.#relay!.sendNetlink(message);
+  }
+
+  #message(type: number, flags: number, attributes: readonly Buffer[]): Buffer {
     const message = Buffer.concat([Buffer.alloc(HEADER_BYTES), ...attributes]);
     const view = viewOf(message);
     view.setUint32(0, message.length, IS_LITTLE_ENDIAN);
     view.setUint16(4, type, IS_LITTLE_ENDIAN);
     view.setUint16(6, flags, IS_LITTLE_ENDIAN);
     view.setUint16(18, this.#number);
-    this.#relay!.sendNetlink(message);
+    return message;
   }
 }
 
@@ -149,15 +166,13 @@ function attribute(type: number, value: Buffer): Buffer {
   return bytes;
 }
 
-function attributesOf(message: Buffer): Map<number, Buffer> {
-  const view = viewOf(message);
-  const attributes = new Map<number, Buffer>();
-  for (let at = HEADER_BYTES; at + 4 <= message.length; ) {
+/** The message must have an attribute of this type. */
+function attributeValue(message: Buffer, view: DataView, type: number): Buffer {
+  for (let at = HEADER_BYTES; ; ) {
     const length = view.getUint16(at, IS_LITTLE_ENDIAN);
-    attributes.set(view.getUint16(at + 2, IS_LITTLE_ENDIAN), message.subarray(at + 4, at + length));
+    if (view.getUint16(at + 2, IS_LITTLE_ENDIAN) === type) return message.subarray(at + 4, at + length);
     at += aligned(length);
   }
-  return attributes;
 }
 
 function bigEndian(...values: readonly number[]): Buffer {
