@@ -17,6 +17,7 @@ const HTTP_MS = 1500;
 const TARGET = `export default {
   name: 'link',
   summary: 'a Redis server and an HTTP server',
+  nodeCount: 2,
   ports: [7200],
   command: ({ id }) => ({
     run: id === 'n1'
