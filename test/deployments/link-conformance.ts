@@ -215,16 +215,6 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect(await caller.ended()).toMatchObject({ bytes: 39 * 4, events: ['ECONNRESET'] });
     });
 
-    test('faults end by themselves if the control process stops responding', async () => {
-      const { caller, server } = await request(probes);
-      await arm({ action: 'hold', durationMs: FOREVER_MS });
-      await faults.proxy.fail([{ from: 'n3', to: 'n2' }], { mode: 'silent' });
-      await server.write(':1\r\n');
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LEASE_MS * 2);
-      expect((await caller.received(4)).events).toEqual([]);
-      await request(probes, INCR, 'n3');
-    });
-
     test('a node is paused or killed at a reply, until the heal', async () => {
       const { caller, server } = await request(probes, INCR + INCR);
       await arm({ action: 'pause', durationMs: FOREVER_MS });
@@ -238,6 +228,23 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect(await hitCounts()).toEqual([1]);
       await untilState('up');
       expect(probes.cluster.exits).toEqual([]);
+      await until(() =>
+        probes.ask('n1', 'seen', 0).then(
+          () => true,
+          () => false,
+        ),
+      );
+    });
+
+    // This test is the last, because an expired lease also resumes paused nodes, at a time of its own.
+    test('faults end by themselves if the control process stops responding', async () => {
+      const { caller, server } = await request(probes);
+      await arm({ action: 'hold', durationMs: FOREVER_MS });
+      await faults.proxy.fail([{ from: 'n3', to: 'n2' }], { mode: 'silent' });
+      await server.write(':1\r\n');
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LEASE_MS * 2);
+      expect((await caller.received(4)).events).toEqual([]);
+      await request(probes, INCR, 'n3');
     });
   });
 }

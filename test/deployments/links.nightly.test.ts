@@ -1,11 +1,12 @@
 /** Intercepted links in containers, under the other network faults, and in a user's runs. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import compose from '../../src/deployments/compose.ts';
 import docker from '../../src/deployments/docker.ts';
 import netns from '../../src/deployments/netns.ts';
-import { User } from '../cli/user.ts';
+import { COMMAND, User } from '../cli/user.ts';
 import { CAN_RUN, historyText, RUN_MS_MAX } from '../compose/compose-user.ts';
 import { titled } from '../titled.ts';
 import { until } from './echo-cluster.ts';
@@ -70,8 +71,21 @@ describe.runIf(available)(titled('after SIGKILL of the control process', reason)
   ])(
     "with %s, nothing stays in the run's namespaces, and the host's rules never change",
     async (nemeses, isIntercepted) => {
-      const [user, before] = [new User(FILES), rules(process.pid)];
-      const run = user.start(`${RUN} --on netns -t 120 --nemesis ${nemeses}`);
+      // The host is a namespace too, because a container engine may change this machine's rules at any time.
+      const host = spawn('unshare', [
+        '-n',
+        'sh',
+        '-c',
+        'ip link set lo up && iptables -A INPUT && echo && cat',
+      ]);
+      onTestFinished(() => void host.stdin.end());
+      await once(host.stdout, 'data');
+      const [user, before] = [new User(FILES), rules(host.pid)];
+      const words = `${RUN} --on netns -t 120 --nemesis ${nemeses}`.split(' ');
+      const run = spawn('nsenter', ['-t', String(host.pid), '-n', process.execPath, COMMAND, ...words], {
+        cwd: user.dir,
+        stdio: 'ignore',
+      });
       let namespaces: unknown[];
       try {
         await until(() => run.exitCode !== null || /"info".*"start-/.test(historyText(user)), 100);
@@ -80,13 +94,13 @@ describe.runIf(available)(titled('after SIGKILL of the control process', reason)
           .split('\n');
         const intercepts = agents.map((pid) => rules(pid).some((rule) => rule.includes('-link-')));
         expect(intercepts).toEqual(new Array(3).fill(isIntercepted));
-        expect(rules(process.pid)).toEqual(before);
+        expect(rules(host.pid)).toEqual(before);
         namespaces = agents.map(namespaceOf);
       } finally {
         run.kill('SIGKILL');
       }
       await until(() => !readdirSync('/proc').some((pid) => namespaces.includes(namespaceOf(pid))), 100);
-      expect(rules(process.pid)).toEqual(before);
+      expect(rules(host.pid)).toEqual(before);
     },
     RUN_MS_MAX,
   );
