@@ -3,13 +3,15 @@ import { CLIENTS, type Effect, type Faults, type Link } from '../../../core/clus
 import type { ProtocolStep } from '../../../core/faults/protocol-step.ts';
 import type { ProxyOutage } from '../../../core/faults/proxy-outage.ts';
 import type { NodeId } from '../../../core/node.ts';
+import type { ClusterSpec } from '../../deployment.ts';
 import { type AgentNetworkOptions, Hosts } from '../agent-net.ts';
-import type { BackendSpec } from '../backend.ts';
 import type { Flow } from '../network/protocol.ts';
 import { LINK_CAPABILITIES } from './protocol.ts';
 import { type LinkHost, RealStepFaults, type RealStepParts } from './real-step-faults.ts';
 
-type LinkSpec = Pick<BackendSpec, 'needs' | 'events' | 'onNote'>;
+interface LinkSpec extends Pick<ClusterSpec, 'needs' | 'onNote'> {
+  readonly events: { onFailure(error: unknown): void };
+}
 
 export class InterceptedLinks {
   readonly #spec: LinkSpec;
