@@ -88,13 +88,18 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
     expect(stdout).toMatch(new RegExp(`warning: the run ${outcome} .*:7000, the container ${NAME}`));
   });
 
-  function connect(service: string, share: string[]) {
+  function connect(
+    service: string,
+    share: string[],
+    flags = `--nemesis none ${DRIVER_TIME_LIMIT}`,
+    host = 'real',
+  ) {
     const services = { [service]: { ...IDLE, volumes: [TEST_VOLUME] } };
     const networks = { default: { name: NAME, external: true } };
     const options = { egress: 'block', share: [NAME, ...share] };
     const user = new User({ 'compose.yaml': JSON.stringify({ services, networks, 'x-faultline': options }) });
-    writeCommand(user, 'singleton_driver_outside', ': </dev/tcp/real/7000');
-    return start(user, `test compose.yaml --nemesis none ${DRIVER_TIME_LIMIT} --recovery 0 --no-report`);
+    writeCommand(user, 'singleton_driver_outside', `: </dev/tcp/${host}/7000`);
+    return start(user, `test compose.yaml ${flags} --recovery 0 --no-report`);
   }
 
   nightly(() => {
@@ -102,6 +107,16 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
       const { exitCode, stdout, stderr } = await connect('app', ['real']);
       expect(exitCode, stdout + stderr).toBe(0);
       expect(stdout).toContain('as "share" requests, the run allowed a connection from app');
+    });
+
+    it('are blocked although the run intercepts its links', async () => {
+      const { stderr } = await connect(
+        'app',
+        [],
+        '--nemesis step --nemesis-targets app --nemesis-interval 1 -t 5',
+        outside.IPAddress,
+      );
+      expect(stderr).toContain(`blocked a connection from app to ${outside.IPAddress}:7000`);
     });
 
     it('make a failed command unknown if they were blocked', async () => {

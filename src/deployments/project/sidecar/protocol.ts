@@ -1,4 +1,6 @@
 /** The calls of the agent in a sidecar. Transport and lease are those of `linux/protocol.ts`. */
+
+import type { LinkCalls } from '../../linux/links/protocol.ts';
 import type {
   Contact,
   EgressRules,
@@ -6,7 +8,6 @@ import type {
   NetworkSetup,
   SocketCalls,
 } from '../../linux/network/protocol.ts';
-import type { LinkCalls } from '../../linux/links/protocol.ts';
 
 export interface SidecarSetup {
   readonly outputDirectory: string;
