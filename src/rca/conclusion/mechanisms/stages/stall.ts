@@ -196,17 +196,21 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
         Number(!isApplied(call)) +
         (call.protocol === 'other' ? 1 / call.text.length : 0);
       const step = stopped.sort((a, b) => rank(a) - rank(b) || a.sent - b.sent).at(-1);
-      const waiting = link.connections.find(
-        (each) => each.ended > until && pendingCall(each)?.kind === 'other',
-      );
-      // A worker may hang in its handshake, before it has asked for any work.
-      if (step === undefined)
-        return waiting && link.node !== put.node ? disturbance(link, undefined) : undefined;
+      if (step === undefined) return link.node === put.node ? undefined : hungHandshake(link);
       const events = disturbance(link, step);
       if (events.length === 0) return undefined;
       return [...events, omissionOf(link, step, Math.max(step.sent, ...events.map(({ at }) => at)))];
     },
   );
+}
+
+/** A worker may hang before it has asked for work. It need not notice that the peer has given up since. */
+function hungHandshake({ run, node, peer, until, connections }: Link): CauseEvent[] | undefined {
+  const last = connections.at(-1);
+  const call = last && pendingCall(last);
+  if (call?.kind !== 'other' || call.closing !== undefined) return undefined;
+  const event = callEvent(run, call, { asOf: last!.ended });
+  return [event, eventAt(run, node, event.at, { kind: 'omission', what: 'reconnect', peer, until })];
 }
 
 /** Without a decoder, a word such as a topic is all that relates a subscription to a message. */
