@@ -21,7 +21,11 @@ export async function runRecorded(
   const request = { ...subject, ...options, warnsOfSchedule: warnsOfOwnSchedule(spec) };
   const { seed, isCurable, ...run } = await recordedRun({ ...request, longerRecoveries: longer }, context);
   const longest = longer.at(-1);
-  if (!isCurable || longest === undefined || seed.scenario.recoveryS >= longest.recoveryS)
+  // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
+  const hasLongFault = run.result.faults.some(
+    ({ atMs, untilMs }) => (untilMs ?? atMs) - atMs > 1000 * seed.scenario.recoveryS,
+  );
+  if (!isCurable || !hasLongFault || longest === undefined || seed.scenario.recoveryS >= longest.recoveryS)
     return { result: seed, run };
 
   // The run could not continue, as after a drain, so only another one can wait longer.
