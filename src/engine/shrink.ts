@@ -19,8 +19,6 @@ import { isSameExit } from '../rca/trials.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { noteFallbacks } from '../run/native-fallback.ts';
 import { earliestProof } from '../run/trial.ts';
-import { writeContained } from '../store/contained-file.ts';
-import { reproductionText } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { isServer } from '../target/kinds.ts';
@@ -44,6 +42,7 @@ import {
   recordWithActions,
 } from './shrink/recorded-original.ts';
 import { type ShrinkSession, withStrictDisk } from './shrink/session.ts';
+import { storeShrunk } from './shrink/shrunk-file.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
 import { cutoffOf, TimeBudget } from './time-budget.ts';
@@ -158,7 +157,7 @@ export async function withShrunk<T>(
         ...fingerprintField(trial?.nativeFiles),
         diskModel: DISK_MODEL,
       };
-      const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
+      const file = storeShrunk(stored.dir, smallest, (text) => context.observer.note(text));
       const effort = { runs: pool.runs, wallMs: performance.now() - startMs };
       return { original, smallest, pairs, isMinimal: false, cutoff: null, file, ...effort };
     };

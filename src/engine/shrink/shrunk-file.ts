@@ -1,0 +1,27 @@
+/** Stores the result of shrinking. After a change of the code, a search starts anew and may get less far. */
+import type { Reproduction } from '../../core/reproduction.ts';
+import { readContained, writeContained } from '../../store/contained-file.ts';
+import { reproductionText } from '../../store/reproduction-file.ts';
+import { FILES } from '../../store/run-directory.ts';
+
+const EARLIER = 'shrunk.earlier.json';
+
+/** Returns the file's path. A smaller result that this one replaces is kept under another name. */
+export function storeShrunk(dir: string, smallest: Reproduction, note: (text: string) => void): string {
+  const earlier = readContained(dir, FILES.shrunk);
+  const count = operationCount(earlier);
+  if (count < smallest.plan.ops.length && count < operationCount(readContained(dir, EARLIER))) {
+    writeContained(dir, EARLIER, earlier!);
+    note(`an earlier ${FILES.shrunk} was smaller, and is kept as ${EARLIER}`);
+  }
+  return writeContained(dir, FILES.shrunk, reproductionText(smallest));
+}
+
+/** Infinity for a file that is missing or damaged. */
+function operationCount(text: string | null): number {
+  try {
+    return JSON.parse(text ?? '').plan.ops.length;
+  } catch {
+    return Infinity;
+  }
+}
