@@ -5,8 +5,7 @@ import type { FaultPair } from '../../core/faults/nemesis.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import type { Diagnosis } from '../../rca/conclusion/mechanisms/diagnosis.ts';
-import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
-import { Recording } from '../../rca/conclusion/mechanisms/recording.ts';
+import { diagnose, recordingOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { participantRuns } from '../../rca/first-candidates.ts';
 import { findParticipants } from '../../rca/participants.ts';
@@ -85,7 +84,7 @@ export function recordedCandidates(
 ): Reproduction[] {
   const { anomaly, history, faults } = record;
   if (diagnosis === undefined && anomaly.atNs === undefined) return [];
-  const recording = new Recording({ ...record, nodes: nodesOfScenario(prefix.scenario) });
+  const recording = recordingOf({ ...record, nodes: nodesOfScenario(prefix.scenario) });
   const participants = findParticipants(recording, anomaly, diagnosis);
   return participantRuns(
     prefix,

@@ -114,11 +114,13 @@ export function responseAfter({ run, request, attempts }: Journey, call: Call): 
   return [isRetry && check && callEvent(run, check), responseEvent(run, request)];
 }
 
-/** The first usual write that no node has even attempted for this operation. */
-export function unattempted({ trail, usual }: Journey): Call | undefined {
-  return usual?.calls.find(
-    (call) => isApplied(call) && call.change !== 'takes' && !trail.some(({ shape }) => shape === call.shape),
+/** A usual write that no node has even attempted for this operation: the observed one, or else the first. */
+export function unattempted(journey: Journey): Call | undefined {
+  const writes = (journey.usual?.calls ?? []).filter(
+    (call) =>
+      isApplied(call) && call.change !== 'takes' && !journey.trail.some(({ shape }) => shape === call.shape),
   );
+  return writes.find((call) => isObserved(journey, call)) ?? writes[0];
 }
 
 /** Of the writes of one transaction, the first with the operation's value stands for all of them. */

@@ -79,5 +79,5 @@ function callSite(run: Recording, call: Call): string | undefined {
 /** The user's nearest line, or else the position in a package. Undefined for a native program. */
 export function positionIn(stack: CallStack): string | undefined {
   const own = stack.filter((frame) => !isInPackage(frame));
-  return positionText(own.length > 0 ? own : stack.slice(0, 1));
+  return positionText(own.length > 0 ? own : stack);
 }

@@ -61,7 +61,7 @@ export function hasRecordedCalls({ actions = [] }: Pick<MechanismInput, 'actions
   return actions.some(({ kind }) => kind === 'connect');
 }
 
-function recordingOf(run: RecordedRun): Recording {
+export function recordingOf(run: RecordedRun): Recording {
   if (!recordings.has(run.actions)) recordings.set(run.actions, new Recording(run));
   return recordings.get(run.actions)!;
 }
@@ -115,9 +115,9 @@ function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Dia
   );
 }
 
-/** Whether the original run shows a cause that the shrunk run does not. */
-export function isOtherCause({ stage, defect }: Diagnosis, shrunk: Diagnosis | undefined): boolean {
-  return stage !== 'unknown' && (stage !== shrunk?.stage || defect !== shrunk.defect);
+/** Whether the original run went wrong at another stage. One mistake may show as two defects of a stage. */
+export function isOtherCause({ stage }: Diagnosis, shrunk: Diagnosis | undefined): boolean {
+  return stage !== 'unknown' && stage !== shrunk?.stage;
 }
 
 /** The steps that the diagnosis cites, and the others that touch the anomaly's data. */

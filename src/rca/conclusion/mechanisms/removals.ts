@@ -8,6 +8,7 @@ import type { Recording } from './recording.ts';
 
 /** These commands set or clear the time to live of their key. */
 const RENEWAL = /^(P?EXPIRE(AT)?|P?SETEX|SET|GETEX|GETSET|PERSIST|DEL|UNLINK|EVAL(SHA)?)$/;
+const DELETION = /\b(DEL|UNLINK|GETDEL)\b/i;
 /** Redis logs an expiry or an eviction in its append-only file as a deletion. */
 const LOGGED_DELETION = /\r\n(?:DEL|UNLINK)\r\n\$\d+\r\n([^\r]*)/g;
 
@@ -22,7 +23,7 @@ export function keyRemoval(
   const peer = named[0]?.peer;
   if (peer === undefined) return undefined;
   const isOwn = (key: string): boolean =>
-    named.some((call) => call.change !== 'takes' && namesKey(call, key));
+    named.some((call) => call.change !== 'takes' && call.node === after.node && namesKey(call, key));
   const done = run.calls.filter(
     (call) =>
       call.peer === peer &&
@@ -67,17 +68,21 @@ export function keyRemoval(
     elapsed ??
     firstOf(run.fileActions(peer, after.answered, before.answered), ({ data, at }) => {
       const keys = [...new TextDecoder().decode(data).matchAll(LOGGED_DELETION)].map(([, key]) => key!);
-      const key = keys.find(
-        (each) => isOwn(each) && !run.calls.some((call) => deletedKeys(call).includes(each)),
-      );
+      const key = keys.find((each) => isOwn(each) && !run.calls.some((call) => mayDelete(call, each)));
       return key === undefined ? undefined : eventAt(run, peer, at, { kind: 'expiry', key });
     })
   );
 }
 
-/** A script that deletes anything may delete each key that it names. */
-function deletedKeys({ command = '', source = '', args = [] }: Call): readonly string[] {
-  return /\b(DEL|UNLINK|GETDEL)\b/i.test(`${command} ${source}`) ? args : [];
+/** The keys that the command, or a command in its script, is known to delete. */
+function deletedKeys({ command = '', script, args = [] }: Call): readonly string[] {
+  if (script === undefined) return DELETION.test(command) ? args : [];
+  return script.flatMap((each) => (DELETION.test(each.command) ? (each.key ?? []) : []));
+}
+
+/** A script may compute the key that it deletes. */
+function mayDelete(call: Call, key: string): boolean {
+  return DELETION.test(`${call.command} ${call.source}`) && namesKey(call, key);
 }
 
 /** One reply may answer several commands of a connection, which ran in the order in which they were sent. */

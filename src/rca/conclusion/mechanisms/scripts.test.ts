@@ -48,3 +48,16 @@ it.each([[script(LIST)], ['EVALSHA abc 0']])('does not take the read %j for a wr
 it('names the only fault of a shrunk run that is not known to be minimal', () => {
   expect(lostOrder((_, run) => run.pause('api'))).toMatch(/; the run's only fault is the pause of api at/);
 });
+
+it('does not blame a repetition on a script that deletes another key', () => {
+  const run = new ScriptedRun();
+  run.request('submit', 1).call('redis', 'RPUSH jobs 1', '1').end();
+  run
+    .task('worker')
+    .call('redis', 'RPUSH sent 1', '1')
+    .call('redis', script("redis.call('DEL', 'poll')", '1'), 'nil');
+  run.kill('worker');
+  run.task('worker').call('redis', 'RPUSH sent 1', '2');
+  run.request('effects').call('redis', 'LRANGE sent 0 -1', ['1', '1']).end();
+  expect(run.explain('duplicated-effect', { id: 1 })).toMatch(/^A write was made twice(?!.*EVAL)/s);
+});

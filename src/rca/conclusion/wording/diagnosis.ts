@@ -329,7 +329,7 @@ function omitted(omission: Omission): string {
     case 'call':
       return omission.basis === 'before'
         ? `sent a call like ${quoted(omission)} again`
-        : `made its usual next call, one like ${quoted(omission)}`;
+        : `made its usual call, one like ${quoted(omission)}`;
   }
 }
 
@@ -351,5 +351,6 @@ function operationName(event: CauseEvent, earlier: readonly CauseEvent[]): strin
   const named = [...earlier, event].flatMap((each) =>
     each.kind === 'overlap' ? [each.other, each.operation] : each.operation,
   );
-  return named.find((each) => each?.name === name)!.index === index ? name : `a second ${name}`;
+  if (named.find((each) => each?.name === name)!.index === index) return name;
+  return `${earlier.some(({ operation }) => operation?.index === index) ? 'the' : 'a'} second ${name}`;
 }

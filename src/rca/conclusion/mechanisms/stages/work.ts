@@ -59,7 +59,9 @@ function skippedByCursor({ run, request }: Journey, insert: Call): Optional[] | 
 /** A node had the data and had begun the work, but did not attempt the next write. */
 export function finished(journey: Journey): Diagnosis | undefined {
   const { run, request, observer, trail, hops, symptom } = journey;
-  const writes = hops.filter(({ kind }) => kind === 'write');
+  const writes = hops.filter(
+    ({ kind, change, isZero }) => kind === 'write' && !(change === 'removes' && isZero),
+  );
   const take = journey.fetch;
   const isOfTaker = ({ node, sent }: Call): boolean =>
     take === undefined || (node === take.node && sent >= take.sent);
