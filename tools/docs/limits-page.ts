@@ -195,7 +195,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ],
     [
       'Time by which a test command may outlast the load',
-      'src/deployments/compose GRACE_MS',
+      'src/deployments/project GRACE_MS',
       'ms',
       'it is killed',
     ],
