@@ -161,15 +161,20 @@ describe('recovery', () => {
   });
 
   it.each([
-    [2, false],
-    [1, 'unknown'],
-  ])('a message that %i runs lose before their drain makes the seed %s', async (lossyRuns, expected) => {
-    let runCount = 0;
-    const lose = intercepted(({ f }, atS) => f === 'enqueue' && atS < 2 && { type: 'ok' });
-    const alter = (cluster) => ++runCount <= lossyRuns && lose(cluster);
-    const { valid } = await oneSeed({ ...LONG, workload: 'queue' }, alter);
-    expect([valid, runCount]).toEqual([expected, 2]);
-  });
+    [2, 'long', false, 2],
+    [1, 'long', 'unknown', 2],
+    [1, 'short', false, 1],
+  ])(
+    'a message that %i runs with %s faults lose makes the seed %s',
+    async (lossyRuns, length, ...expected) => {
+      const faults = length === 'long' ? { nemesisIntervalS: 30, timeLimitS: 150 } : LONG;
+      let runCount = 0;
+      const lose = intercepted(({ f }, atS) => f === 'enqueue' && atS < 2 && { type: 'ok' });
+      const alter = (cluster) => ++runCount <= lossyRuns && lose(cluster);
+      const { valid } = await oneSeed({ ...faults, workload: 'queue' }, alter);
+      expect([valid, runCount]).toEqual(expected);
+    },
+  );
 });
 
 it('several nemeses leave a real system that is down alone, until it has served for as long', async () => {
