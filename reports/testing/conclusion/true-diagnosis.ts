@@ -90,7 +90,13 @@ function isOmitted({ what, node, action, at, until, peer, file, text }, { action
   if (what === 'read') return !later.some(({ call, paths }) => call === 'read' && paths[0] === file);
   if (what === 'end')
     return !/\b(commit|rollback)\b/.test(sentText(traffic(actions[action], actions).sent(action, until)));
-  if (what === 'reconnect') return !later.some((each) => each.kind === 'connect' && toPeer(each));
+  if (what === 'relay')
+    return !later.some(
+      (each) =>
+        each.data && each.operation === actions[at].operation && each.operation !== undefined && toPeer(each),
+    );
+  if (what === 'reconnect' || what === 'notice')
+    return !later.some((each) => each.kind === 'connect' && toPeer(each));
   // Other requests may do what this one has omitted.
   const own = later.filter(
     ({ data, operation }) => data !== undefined && operation === actions[at].operation,

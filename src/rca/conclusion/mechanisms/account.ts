@@ -14,7 +14,7 @@ export function accountOf(journeys: readonly Journey[]): Diagnosis | undefined {
   if (journey === undefined || journeys.length > SUSPECTS_MAX) return undefined;
   const { run, observer, request } = journey;
   const writes = journeys.flatMap((each) => {
-    const last = each.trail.findLast((call) => call.kind === 'write' && !call.isVoid);
+    const last = each.trail.findLast((call) => call.kind === 'write' && !call.isVoid) ?? each.hops[0];
     return last ? representative(each, last) : [];
   });
   const [write] = writes;

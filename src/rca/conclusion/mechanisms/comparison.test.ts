@@ -98,3 +98,37 @@ it('names a concurrent rewrite of a file only if it lacks the write', () => {
   expect(diagnosed('[8]')).toMatchObject({ stage: 'retained', main: { text: '[8]' } });
   expect(diagnosed('[7,8]').stage).toBe('unknown');
 });
+
+it('does not blame a crash for a write that a usual request would have made before its response', () => {
+  const run = new ScriptedRun();
+  run.outsideWitness(() => run.request('add', 6).write('log', '6', 3).end());
+  run.request('add', 7).end();
+  run.kill('api');
+  run.request('read').end();
+  expect(run.diagnose('lost', { id: 7 })).toMatchObject({ stage: 'sent', defect: 'missing' });
+});
+
+it('blames a broker that did not pass a message on, and never the replica that relies on it', () => {
+  const diagnosed = (relayed) => {
+    const run = new ScriptedRun();
+    const subscription = run.task('api2').send('store', 'SUB');
+    subscription.deliver();
+    run.request('add', 7).call('store', 'PUB 7', 'ok').end();
+    subscription.answer(relayed)();
+    run.request('read', null, 'api2').end();
+    return run.diagnose('lost', { id: 7 });
+  };
+  expect(diagnosed('MSG 6').name).toBe('lost-message');
+  expect(diagnosed('MSG 7').stage).toBe('unknown');
+});
+
+it("names the unsynced directory of a native program's synced file", () => {
+  const run = new ScriptedRun();
+  run.add('api', { kind: 'native' });
+  run.request('add', 7).end().write('new', '7').file('fsync', ['new']).file('rename', ['new', 'db']);
+  run.cutPower('api', { path: 'db', before: '7', after: '0', isNameLost: true });
+  run.request('read').end();
+  expect(run.explain('lost', { id: 7 })).toContain(
+    'an older db came back, because its directory was not synced',
+  );
+});

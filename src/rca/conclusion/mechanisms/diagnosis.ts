@@ -147,7 +147,7 @@ export type Omission = { readonly kind: 'omission'; readonly until: number } & (
   /** The transaction was not ended. `count` is the number of the node's connections in that state. */
   | { readonly what: 'end'; readonly count: number }
   | { readonly what: 'read'; readonly file: string }
-  | { readonly what: 'ask' | 'use' | 'reconnect'; readonly peer: string }
+  | { readonly what: 'ask' | 'relay' | 'notice' | 'use' | 'reconnect'; readonly peer: string }
   /** The node made this call for an operation that went well, or before it stalled. */
   | (Quote & { readonly what: 'call'; readonly basis: 'others' | 'before' })
 );
@@ -168,7 +168,7 @@ export interface Diagnosis {
   readonly stage: Stage;
   readonly defect: Defects[Stage];
   /** A familiar name for what was found, if the stage alone would describe it badly. */
-  readonly name?: 'endless-wait' | 'stale-fill' | 'torn-record';
+  readonly name?: 'endless-wait' | 'lost-message' | 'stale-fill' | 'torn-record';
   /** The operation whose data was followed. A stall or an exit has none. */
   readonly operation: OperationLabel | undefined;
   /** The event at which things went wrong. It is one of `events`. */

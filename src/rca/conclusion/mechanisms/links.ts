@@ -3,7 +3,7 @@ import { logEventName } from '../../../core/log-event-name.ts';
 import { type Call, isTroubled, NEVER } from './calls.ts';
 import type { Connection } from './connections.ts';
 import type { CauseEvent } from './diagnosis.ts';
-import { callEvent, disconnectEvent, eventAt, responseEvent } from './events.ts';
+import { callEvent, crashEvent, disconnectEvent, eventAt, responseEvent } from './events.ts';
 import { firstOf } from './journey.ts';
 import type { Recording } from './recording.ts';
 
@@ -150,7 +150,7 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
       }),
     waiting && callEvent(run, waiting),
   ].filter((each) => each !== undefined && each !== false);
-  if (events.length === 0) return [];
+  if (events.length === 0) return unnoticedCrash(link);
   const ended = broken.at(-1)?.ended ?? NEVER;
   const hasGivenUp =
     ended !== NEVER && renewed === undefined && !connections.some(({ opened }) => opened > ended);
@@ -158,6 +158,17 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
     ...events,
     ...(hasGivenUp ? [eventAt(run, node, ended, { kind: 'omission', what: 'reconnect', peer, until })] : []),
     ...newLogLine(link, Math.min(...events.map(({ at }) => at))),
+  ];
+}
+
+/** A peer that loses power sends no reset, so a node that only listens does not learn of it. */
+function unnoticedCrash({ run, node, peer, until, connections }: Link): CauseEvent[] {
+  const last = connections.at(-1);
+  const crash = last?.ended === NEVER ? run.crashOf(peer, last.opened, until) : undefined;
+  if (crash === undefined) return [];
+  return [
+    crashEvent(run, crash)!,
+    eventAt(run, node, crash.at, { kind: 'omission', what: 'notice', peer, until }),
   ];
 }
 

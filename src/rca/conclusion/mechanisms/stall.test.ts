@@ -66,6 +66,11 @@ describe('an outage', () => {
     );
   });
 
+  it('names a dead connection on which a node only listens', () => {
+    const script = (run) => [run.task('api').call('store', 'SUB', 'ok'), run.cutPower('store')];
+    expect(explained(script)).toContain('api never closed or replaced its dead connection to store');
+  });
+
   it('names a setting that the node did not repeat on its new connection', () => {
     const script = (run) =>
       run.task('api').call('db', 'SET search_path TO app', 'SET', 2).loseRequest('db', 'SELECT 1');

@@ -71,6 +71,7 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
 
 const FAMILIAR_NAMES = {
   'endless-wait': 'A node kept waiting for a reply that never came',
+  'lost-message': 'A message was not passed on',
   'stale-fill': 'An old value was put into the cache after its invalidation',
   'torn-record': 'A node could not start with a torn record in its file',
 } as const;
@@ -78,7 +79,7 @@ const FAMILIAR_NAMES = {
 const CRASHES: Readonly<Record<CrashKind, string>> = {
   power: 'lost power',
   kill: 'was killed',
-  stop: 'was stopped',
+  stop: 'was shut down',
   exit: 'exited',
 };
 const FILE_VERBS: Readonly<Record<string, string>> = {
@@ -233,7 +234,7 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): str
   switch (fate) {
     case 'done':
       if (access === 'write') return `ran ${statement}${onPeer}${tail}`;
-      return reply === ''
+      return reply === '' || access === 'message'
         ? `sent ${statement} to ${peer}${tail}`
         : `got ${reply} from ${statement}${onPeer}${tail}`;
     case 'committed':
@@ -320,6 +321,10 @@ function omitted(omission: Omission): string {
       const others = omission.count > 1 ? ` (${omission.count} connections were left like this)` : '';
       return `committed or rolled back that transaction${others}`;
     }
+    case 'relay':
+      return `delivered it to ${omission.peer}`;
+    case 'notice':
+      return `closed or replaced its dead connection to ${omission.peer}`;
     case 'ask':
       return `asked ${omission.peer}`;
     case 'use':
@@ -328,7 +333,7 @@ function omitted(omission: Omission): string {
       return `tried to connect to ${omission.peer} again`;
     case 'call':
       return omission.basis === 'before'
-        ? `sent a call like ${quoted(omission)} again`
+        ? `made a call like ${quoted(omission)} again`
         : `made its usual call, one like ${quoted(omission)}`;
   }
 }

@@ -49,7 +49,8 @@ export function sent(journey: Journey): Diagnosis | undefined {
   const reason = failed ?? check ?? flush;
   const crash = run.crashOf(node, responded, observer.responded);
   // A node that writes later as a rule has only been stopped too soon, which the stage `durable` reports.
-  if (reason === undefined && crash !== undefined) return undefined;
+  const isUsuallyAwaited = usual?.calls.some((call) => appliedAt(call) < usual.request.responded);
+  if (reason === undefined && crash !== undefined && !isUsuallyAwaited) return undefined;
   return diagnosis(['sent', 'missing'], request, [
     reason && callEvent(run, reason, { asOf: reason === failed ? responded : NEVER }),
     responseEvent(run, request),
@@ -229,8 +230,8 @@ export function acknowledged(journey: Journey): Diagnosis | undefined {
   );
   const write =
     writes.find((call) => isTroubled(call, request.responded)) ??
-    writes.find((call) => isObserved(journey, call));
-  if (write === undefined || request.responded === NEVER) return undefined;
+    writes.find((call) => journey.hasId || isObserved(journey, call));
+  if (write === undefined) return undefined;
   const next = request.calls.findLast(
     (call) =>
       call.sent > decidingCall(write).sent &&

@@ -158,6 +158,18 @@ function lostByHolder(journey: Journey): Diagnosis | undefined {
     .findLast(({ kind }) => kind === 'write');
   const failed = previous?.isRejected ? previous : undefined;
   const isSynced = files.some(({ synced }) => (synced?.order ?? NEVER) < crash.at);
+  // A native program may sync its file, and lose the name that it then gives to that file.
+  const copy =
+    files.length > 0 && files.every(({ path }) => path === files[0]!.path)
+      ? followedCopy(run, files.at(-1)!.order, observer.responded)
+      : undefined;
+  if (isSynced && copy?.loss !== undefined && copy.rename !== undefined && lost === undefined)
+    return diagnosis(['durable', 'missing'], request, [
+      fileEvent(run, copy.rename.at),
+      responseEvent(run, request),
+      crashEvent(run, crash),
+      copy.loss,
+    ]);
   const isVolatile = !isSynced && (files.length === 0 || lost !== undefined);
   if (!isVolatile && !setting?.traits?.changesSchema) return undefined;
   return diagnosis(['durable', 'missing'], request, [

@@ -178,6 +178,16 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
     query !== undefined &&
     run.calls.some((call) => isApplied(call) && isSameData(call, query) && run.requestOf(call)?.isRead);
   if (query !== undefined && !isReplica && !isCache) return undefined;
+  // A node without any link to the holder gets its data through a third one, and is not meant to ask.
+  const isLinked = [...run.connections.values()].some(({ node, peer }) =>
+    [holder, source].every((each) => each === node || each === peer),
+  );
+  if (
+    query === undefined &&
+    !isLinked &&
+    run.calls.some(({ node, protocol }) => node === source && protocol !== 'file')
+  )
+    return undefined;
   const failed = observer.calls.find(({ peer }) => peer === holder);
   const propagation = run
     .callsOf(holder, request.received, NEVER)

@@ -1,7 +1,7 @@
 /** The stages of work that takes several steps: handed to a worker, and finished. */
 import { appliedAt, type Call, decidingCall, isSameData, isTroubled, NEVER } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
-import { callEvent, crashEvent, diagnosis, type Optional } from '../events.ts';
+import { callEvent, crashEvent, diagnosis, eventAt, type Optional } from '../events.ts';
 import {
   firstOf,
   isIncomplete,
@@ -12,7 +12,7 @@ import {
   unattempted,
 } from '../journey.ts';
 import { lastBreak } from '../links.ts';
-import { hasTaken, hasWord, isObserved, mayBeMissed } from '../suspects.ts';
+import { hasTaken, hasWord, isObserved, mayBeMissed, mentions } from '../suspects.ts';
 import { stalledWorker } from './stall.ts';
 
 /** The data reached a queue, and no worker got it from there. */
@@ -33,8 +33,38 @@ export function handed(journey: Journey): Diagnosis | undefined {
     // A job and its result may be in one table, so the data may seem to have arrived.
     const isWaiting = isIncomplete(journey) || hops.every((call) => puts.includes(call));
     const stall = isWaiting ? stalledWorker(run, put, observer.responded) : undefined;
-    return stall && diagnosis(['handed', 'missing'], request, stall);
+    return stall ? diagnosis(['handed', 'missing'], request, stall) : unrelayed(journey, put);
   });
+}
+
+/** A broker got the message and sends others to the observer's node, but none with this id arrived there. */
+function unrelayed({ run, request, observer, hasId }: Journey, put: Call): Diagnosis | undefined {
+  const [broker, peer, until] = [put.peer, observer.node, observer.received];
+  if (put.protocol !== 'other' || !hasId || !mentions(put, request.value) || peer === put.node)
+    return undefined;
+  const relayed = run.callsOf(broker, -1, until).filter((call) => call.peer === peer);
+  // A short binary message is an acknowledgment. A long one may hide the id.
+  const carriers = relayed.filter(
+    (call) =>
+      call.sent > put.received &&
+      (mentions(call, request.value) || (call.isDataCut && call.data.length >= put.data.length)),
+  );
+  if (relayed.length === 0 || carriers.some(({ received }) => received < until)) return undefined;
+  const last = carriers.at(-1);
+  const omission = eventAt(
+    run,
+    broker,
+    Math.max(last?.sent ?? -1, put.answered === NEVER ? put.received : put.answered),
+    { kind: 'omission', what: 'relay', peer, until },
+  );
+  return {
+    ...diagnosis(['handed', 'missing'], request, [
+      last && callEvent(run, last),
+      callEvent(run, put),
+      omission,
+    ]),
+    name: 'lost-message',
+  };
 }
 
 /** A poll returned a later row before this one was committed, and no later poll returned this one. */
