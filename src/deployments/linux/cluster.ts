@@ -206,7 +206,9 @@ export class RealCluster implements Cluster {
 
   async heal(): Promise<void> {
     const { process } = this.faults;
-    await this.#unlessInterrupted(() => this.#backend.links?.heal());
+    // Without links, the heal must queue its calls at once, or a fault that is requested later overtakes it.
+    const { links } = this.#backend;
+    if (links !== undefined) await this.#unlessInterrupted(() => links.heal());
     // The resume of a node that is down waits for its start, if one is in progress.
     const resume = ({ id, state }: NodeView): MaybePromise<unknown> =>
       state === 'down' ? this.#unlessInterrupted(() => process.resume([id])) : process.resume([id]);
