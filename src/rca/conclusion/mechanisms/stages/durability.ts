@@ -62,10 +62,10 @@ function lostFile(journey: Journey, write: Call): Diagnosis | undefined {
         const isAboutName =
           own.rename !== undefined &&
           (own.rename.at > write.sent || (own.loss.kind === 'loss' && own.loss.what === 'rename'));
+        const isSynced = run.fileWrites.some(({ order, synced }) => order === write.sent && synced);
         const rename = isAboutName && fileEvent(run, own.rename!.at);
         return diagnosis(['durable', 'missing'], request, [
-          stored,
-          rename,
+          ...(isSynced ? [rename, stored] : [stored, rename]),
           responseEvent(run, request),
           crashEvent(run, crash),
           own.loss,
