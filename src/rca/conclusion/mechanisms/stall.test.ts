@@ -123,6 +123,21 @@ describe('a lost job', () => {
     );
   });
 
+  it('is not blamed on a worker that waits at an empty queue', () => {
+    expect(explained((worker) => () => worker.send('redis', 'BLPOP jobs 0').deliver())).toMatch(
+      /^The cause is not known/,
+    );
+  });
+
+  it('is traced to the crash of a worker that took it by another id, and that now waits for more', () => {
+    const work = (worker, run) => () => {
+      worker.call('redis', 'BRPOPLPUSH jobs active 0', '1');
+      run.kill('worker');
+      run.task('worker').send('redis', 'BRPOPLPUSH jobs active 0').deliver();
+    };
+    expect(explained(work, 'EVAL add 2 ids jobs 7')).toMatch(/^Work was begun .* worker was killed/s);
+  });
+
   it('is not blamed on a worker that still polls', () => {
     const work = (worker) => {
       worker.loseRequest('redis', 'LPOP jobs');

@@ -3,7 +3,7 @@ import { type AnomalySymptom, anomalyTraits } from '../../../core/verdict/anomal
 import { citedOperations } from '../../../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { fieldsOf } from '../facts.ts';
-import { type Call, isApplied, isSameData } from './calls.ts';
+import { type Call, isApplied, isSameData, namesKey } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
 
 /** What the clients saw of a write: too little, too much, only a part, or any of these. */
@@ -154,7 +154,9 @@ export function trailOf(run: Recording, attempts: readonly Request[], isValueUni
       call.answered > received &&
       isApplied(call) &&
       cause === undefined &&
-      queued.some((each) => isSameData(each, call))
+      queued.some(
+        (each) => isSameData(each, call) || (call.change === 'takes' && namesKey(each, call.resource)),
+      )
     )
       return true;
     // A blocking pop is sent before the request whose data it returns.

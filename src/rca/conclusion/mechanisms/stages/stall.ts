@@ -158,15 +158,21 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
         namesKey(call, put.resource);
   const isFetch = (call: Call): boolean =>
     call.script === undefined && (call.kind === 'read' || call.change === 'takes');
-  const isFetched = links.some(({ calls }) =>
-    calls.some(
-      (call) =>
-        isBackground(call) &&
-        isFetch(call) &&
-        touches(call) &&
-        call.answered > put.received &&
-        !isTroubled(call),
-    ),
+  // A blocking fetch that has reached a live peer waits only because there is no work.
+  const isWaiting = ({ received, answered, connection }: Call): boolean =>
+    received < until &&
+    answered === NEVER &&
+    run.connections.get(connection)!.ended > until &&
+    !run.crashOf(put.peer, received, until);
+  const isFetched = run.calls.some(
+    (call) =>
+      call.peer === put.peer &&
+      call.sent < until &&
+      isBackground(call) &&
+      isFetch(call) &&
+      touches(call) &&
+      call.answered > put.received &&
+      (!isTroubled(call) || (isWaiting(call) && !run.crashOf(call.node, call.sent, until))),
   );
   const isPushed = run
     .callsOf(put.peer, put.received, until)
