@@ -89,7 +89,7 @@ function hitCalls(run: Recording, { hit, value }: TracedHit): Call[] {
 
 /** A worker inherits the operation of the last data that it has read, also for unrelated calls. */
 function ownOperation(run: Recording, call: Call): number | undefined {
-  return run.requestOf(call)?.node === call.node ? call.operation : undefined;
+  return run.isOfWorker(call) ? undefined : call.operation;
 }
 
 /** The writes with which earlier reads of clients stored the data that these calls read. */

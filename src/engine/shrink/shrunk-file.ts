@@ -1,4 +1,4 @@
-/** Stores the result of shrinking. After a change of the code, a search starts anew and may get less far. */
+/** Stores the result of shrinking. A change of the code restarts the search, whose result may be larger. */
 import type { Reproduction } from '../../core/reproduction.ts';
 import { readContained, writeContained } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';

@@ -37,18 +37,17 @@ const SAMPLES_MAX = 5;
 
 export function journeyOf(suspect: Suspect, usual: Usual | undefined): Journey {
   const { run, request, trail, observer } = suspect;
-  const isOfWorker = (call: Call): boolean => run.requestOf(call)?.node !== call.node;
   const moment = (call: Call): number => (call.change === 'takes' ? call.answered : call.received);
   const hops = trail
     .filter((call) => mayHaveApplied(call) || (call.protocol === 'other' && call.received !== NEVER))
     .filter((call) => moment(call) !== NEVER)
     .sort((a, b) => moment(a) - moment(b));
   const removals = hops.filter(
-    (call) => call.change === 'takes' || (call.change === 'removes' && isOfWorker(call)),
+    (call) => call.change === 'takes' || (call.change === 'removes' && run.isOfWorker(call)),
   );
   const isFetch = (call: Call): boolean =>
     call.kind === 'read' &&
-    isOfWorker(call) &&
+    run.isOfWorker(call) &&
     hasWord(call.returned ?? '', request.value) &&
     hops.some((put) => isSameData(put, call) && put.received < call.answered);
   const fetch =
@@ -65,15 +64,15 @@ export function journeyOf(suspect: Suspect, usual: Usual | undefined): Journey {
       call.change !== 'takes' &&
       appliedAt(call) < observer.received &&
       !isConsumed(call) &&
-      !(call.change === 'removes' && isOfWorker(call)) &&
+      !(call.change === 'removes' && run.isOfWorker(call)) &&
       (isObserved(suspect, call) || observer.calls.some((each) => isSameData(each, call))),
   );
   return { ...suspect, hops, fetch, arrival, usual };
 }
 
 /**
- * Looks in each run in turn for the earliest operations of the function `f` that succeeded without any
- * trouble. Only the calls that most of them made count as usual.
+ * Looks in each run in turn for the earliest operations of the function `f` that succeeded without a
+ * failed call. Only the calls that most of them made count as usual.
  */
 export function usualOperation(
   runs: readonly Recording[],

@@ -99,6 +99,11 @@ export class Recording {
     return this.#requestsByIndex.get(operation);
   }
 
+  /** Whether the call is background work, or comes from another node than the one that serves its client. */
+  isOfWorker(call: Call): boolean {
+    return this.requestOf(call)?.node !== call.node;
+  }
+
   /** The node's first crash between two moments. */
   crashOf(node: string, from: number, until: number): Crash | undefined {
     return this.crashes.find((crash) => crash.node === node && crash.at > from && crash.at < until);

@@ -93,7 +93,7 @@ const LOG_CHARS_MAX = 100;
 /** A shorter gap between two events is an ordinary latency. */
 const NOTABLE_GAP_MS = 200;
 
-export function headline({ stage, defect, name }: Diagnosis): string {
+function headline({ stage, defect, name }: Diagnosis): string {
   return name ? FAMILIAR_NAMES[name] : (HEADLINES[stage] as Readonly<Record<string, string>>)[defect]!;
 }
 

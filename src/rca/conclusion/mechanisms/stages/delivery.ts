@@ -212,7 +212,7 @@ function decisiveFailure(journey: Journey): Call | undefined {
       call.kind === 'write' &&
       !isDone(call) &&
       (call.change !== 'takes' || call.script !== undefined) &&
-      (!call.isVoid || run.requestOf(call)?.node === call.node) &&
+      (!call.isVoid || !run.isOfWorker(call)) &&
       !isRepaired(call) &&
       isOnWay(call),
   );

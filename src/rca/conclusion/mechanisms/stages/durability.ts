@@ -193,7 +193,7 @@ function lostByHolder(journey: Journey): Diagnosis | undefined {
   ]);
 }
 
-/** The statement with which the program has told its database not to make this write durable. */
+/** The statement with which the program has turned off durability for this write. */
 function volatileSetting(run: Recording, write: Call): Call | undefined {
   return run.calls.findLast(
     ({ traits, peer, connection, sent }) =>

@@ -38,8 +38,7 @@ export function checked(journey: Journey): Diagnosis | undefined {
     const own = updateOf(run, write, write);
     return firstOf(others, (other) => {
       const isSame = isSameData(other, write);
-      if (other.change !== 'replaces' && (own === undefined || run.requestOf(other)?.node !== other.node))
-        return undefined;
+      if (other.change !== 'replaces' && (own === undefined || run.isOfWorker(other))) return undefined;
       // The anomaly may also be about the request that has acted on the old state.
       const earlier =
         isSame &&
@@ -149,7 +148,7 @@ export function retained(journey: Journey): Diagnosis | undefined {
       run,
       call,
       (each) => isSameData(each, call) && (each.kind === 'read' || each.change === 'takes'),
-    ) !== undefined && run.requestOf(call)?.node !== call.node;
+    ) !== undefined && run.isOfWorker(call);
   const isCached = hops.some(({ peer, protocol }) => peer !== write.peer && protocol !== 'file');
   const isHarmful = (call: Call): boolean => {
     if (call.change === 'removes')

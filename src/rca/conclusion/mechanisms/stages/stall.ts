@@ -149,7 +149,6 @@ function isSetUpFor(call: Call, failed: Call): boolean {
 export function stalledWorker(run: Recording, put: Call, until: number): Optional[] | undefined {
   const workers = [...run.connections.values()].flatMap(({ node, peer }) => (peer === put.peer ? node : []));
   const links = [...new Set(workers)].map((node) => linkOf(run, node, put.peer, until));
-  const isBackground = (call: Call): boolean => run.requestOf(call)?.node !== call.node;
   const touches = (call: Call): boolean =>
     call.protocol === 'other'
       ? sharedWords(call, put) > 0
@@ -168,7 +167,7 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
     (call) =>
       call.peer === put.peer &&
       call.sent < until &&
-      isBackground(call) &&
+      run.isOfWorker(call) &&
       isFetch(call) &&
       touches(call) &&
       call.answered > put.received &&
@@ -188,7 +187,7 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
     links.toSorted((a, b) => Number(a.node === put.node) - Number(b.node === put.node)),
     (link) => {
       const lastOfShape = new Map(
-        link.calls.filter((call) => isBackground(call) && touches(call)).map((call) => [call.shape, call]),
+        link.calls.filter((call) => run.isOfWorker(call) && touches(call)).map((call) => [call.shape, call]),
       );
       // A call that was answered has an effect, such as a subscription, for as long as its connection lasts.
       const stopped = [...lastOfShape.values()].filter(

@@ -70,9 +70,7 @@ function unrelayed({ run, request, observer, hasId }: Journey, put: Call): Diagn
 /** A poll returned a later row before this one was committed, and no later poll returned this one. */
 function skippedByCursor({ run, request }: Journey, insert: Call): Optional[] | undefined {
   const related = run.calls.filter((call) => call.received > insert.received && isSameData(call, insert));
-  const polls = related.filter(
-    (call) => call.kind === 'read' && call.rows && run.requestOf(call)?.node !== call.node,
-  );
+  const polls = related.filter((call) => call.kind === 'read' && call.rows && run.isOfWorker(call));
   const poll = polls.findLast(({ received, rows }) => received < appliedAt(insert) && rows?.length);
   const later = polls.filter(({ sent }) => sent > (poll?.confirmed ?? NEVER));
   const overtaker = poll && related.findLast((call) => appliedAt(call) < poll.answered);
