@@ -311,3 +311,23 @@ CASE(refusals) {
   isatty(fd), fallocate(fd, FALLOC_FL_PUNCH_HOLE, 0, 1), fcntl(fd, F_GET_SEALS);
   listen(socket(AF_INET, SOCK_DGRAM, 0), 1), renameat2(AT_FDCWD, "a", AT_FDCWD, "b", 64);
 }
+
+// Two workers take turns, 2 ms apart, to increment a counter. Each unlocks or closes the file before it writes.
+static void increment_in_turns(int uses_locks) {
+  int fd = file_with("a", ""), count = 0, child = fork();
+  for (int round = 0; round < 200; round++) {
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    usleep(50000 - now.tv_nsec / 1000 % 50000 + (child ? 2000 : 0));
+    if (uses_locks) lockf(fd, F_LOCK, 0);
+    pread(fd, &count, sizeof count, 0), count++;
+    if (uses_locks) lockf(fd, F_ULOCK, 0);
+    else close(fd), fd = open("a", O_RDWR);
+    pwrite(fd, &count, sizeof count, 0);
+  }
+  if (child == 0) _exit(0);
+  wait(0), pread(fd, &count, sizeof count, 0), printf("%d\n", count);
+}
+
+CASE(race_after_unlock) { increment_in_turns(1); }
+CASE(race_after_close) { increment_in_turns(0); }

@@ -310,6 +310,13 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     });
   });
 
+  it.each(['race_after_unlock', 'race_after_close'])('loses some of 400 updates in %s', (name) => {
+    const [count, again] = [1, 2].map(() => Number.parseInt(simulate([program, name]).stdout, 10));
+    expect(count).toBeLessThan(400);
+    expect(count).toBeGreaterThan(350);
+    expect(again).toBe(count);
+  });
+
   it('cannot sync through an O_PATH descriptor', () => {
     expect(simulate([program, 'sync_path_only']).stdout).toBe('1 1\ndone\n');
   });

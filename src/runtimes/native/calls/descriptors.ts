@@ -84,10 +84,18 @@ function duplicateTo(
 }
 
 /** With `SO_LINGER`, the last close of a TCP socket waits until its data has been sent. */
-function close({ process }: Thread, fd: number): Outcome {
-  const socket = process.descriptors.get(fd);
-  process.descriptors.close(fd | 0);
-  if (!(socket instanceof TcpSocket) || socket.isOpen || !socket.lingerNs) return 0;
+function close(thread: Thread, fd: number): Outcome {
+  const { descriptors, machine } = thread.process;
+  const closed = descriptors.get(fd);
+  descriptors.close(fd | 0);
+  if (closed instanceof TcpSocket) return linger(thread, closed);
+  if (!(closed instanceof OpenFile)) return 0;
+  const isWritable = (closed.flags & (OPEN.O_WRONLY | OPEN.O_RDWR)) !== 0;
+  return machine.shared.preemption.afterRelease(thread, closed.entry, isWritable);
+}
+
+function linger({ process }: Thread, socket: TcpSocket): Outcome {
+  if (socket.isOpen || !socket.lingerNs) return 0;
   const drained = new Notifier();
   let result: 0 | undefined;
   socket.whenDrained(() => {
@@ -133,10 +141,11 @@ function setStatusFlags(thread: Thread, fd: number, flags: number): void {
   }
 }
 
-function lock({ process }: Thread, { entry }: OpenFile, wanted: FileLock, waits: boolean): Outcome {
-  const { locks } = process.machine;
+function lock(thread: Thread, { entry }: OpenFile, wanted: FileLock, waits: boolean): Outcome {
+  const { locks, shared } = thread.process.machine;
   const attempt = () => (locks.acquire(entry, wanted) ? 0 : undefined);
   const result = attempt();
+  if (wanted.mode === 'none') return shared.preemption.afterRelease(thread, entry, true);
   if (result !== undefined || !waits) return result ?? AGAIN;
   const onEnd = locks.startWaiting(entry, wanted);
   return new Blocked({ attempt, sources: [locks.releases], onSignal: 'restart', onEnd });

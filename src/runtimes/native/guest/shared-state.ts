@@ -5,6 +5,7 @@ import type { Segment } from './address-space.ts';
 import type { Breakpoints } from './breakpoints.ts';
 import { FileLocks } from './locks.ts';
 import { FileMirrors } from './mirrors.ts';
+import { Preemption } from './preemption.ts';
 import type { Refusals } from './refusals.ts';
 import type { SemaphoreSet } from './semaphores.ts';
 import type { Thread } from './thread.ts';
@@ -26,6 +27,7 @@ export class SharedState {
   /** Locks and mapped pages belong to the file, whichever node uses it. */
   readonly locks = new FileLocks();
   readonly mirrors = new FileMirrors();
+  readonly preemption: Preemption;
   /** The real files that are executed, or mapped as code. */
   readonly codeFiles = new Set<string>();
   /** Of each machine on which a native program has run. */
@@ -39,6 +41,7 @@ export class SharedState {
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
+    this.preemption = new Preemption(kernel.world.noise('preemption'));
     kernel.containers.flush = () => this.mirrors.collectAll();
     kernel.onClose(() => {
       for (const { objects } of this.#ipc.values()) objects.release(kernel);
