@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Loader, OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from 'esbuild';
+import { isServiceFailure } from '../core/esbuild-service.ts';
 import { ROOT } from '../deployments/linux/package-root.ts';
 
 export interface BundleOptions {
@@ -32,7 +33,21 @@ const FILE_SCOPED: Readonly<Record<string, string>> = {
 };
 
 /** Resolves to the absolute paths of the bundled source files. */
-export async function bundle(file: string, { outfile, isStandalone }: BundleOptions): Promise<string[]> {
+export async function bundle(file: string, options: BundleOptions): Promise<string[]> {
+  // Without a timer, Node would exit when the service ends, before esbuild has noticed that.
+  const keepAlive = setInterval(() => {}, 1000);
+  try {
+    return await callService(file, options);
+  } catch (error) {
+    if (!isServiceFailure(error)) throw error;
+    await (await import('esbuild')).stop();
+    return await callService(file, options);
+  } finally {
+    clearInterval(keepAlive);
+  }
+}
+
+async function callService(file: string, { outfile, isStandalone }: BundleOptions): Promise<string[]> {
   const { build } = await import('esbuild');
   const entry = path.resolve(file);
   const sources: string[] = [];

@@ -3,7 +3,15 @@
  * process, whereas a function can be called again for every start of every node.
  */
 import path from 'node:path';
-import { type BuildFailure, buildSync, type Loader, type TransformOptions, transformSync } from 'esbuild';
+import {
+  type BuildFailure,
+  buildSync,
+  type Loader,
+  stop,
+  type TransformOptions,
+  transformSync,
+} from 'esbuild';
+import { isServiceFailure } from '../../../core/esbuild-service.ts';
 import { type MappedCode, withAwaitsAsCalls, withAwaitsRestored } from './top-level-await.ts';
 
 export interface Transformed {
@@ -59,7 +67,17 @@ const TO_COMMON_JS = {
   define: { require: GENERATED.require, 'import.meta': GENERATED.meta },
 } as const;
 
-function runEsbuild(
+function runEsbuild(...args: Parameters<typeof callService>): MappedCode {
+  try {
+    return callService(...args);
+  } catch (error) {
+    if (!isServiceFailure(error)) throw error;
+    void stop();
+    return callService(...args);
+  }
+}
+
+function callService(
   contents: string,
   { file, tsconfig, loader }: Input,
   conversion: Pick<TransformOptions, 'format' | 'supported' | 'define'>,
