@@ -20,6 +20,7 @@ const PACKAGE_FRAMES_MAX = 3;
 const FRAMES_PER_PACKAGE = 2;
 const OWN_DIRECTORY = fileURLToPath(new URL('../..', import.meta.url));
 const IN_PACKAGE = /[\\/]node_modules[\\/]/;
+const CHAINING = new Set<string | null>(['then', 'catch', 'finally']);
 
 export class CallStacks {
   /** That of the code which scheduled the running callback. */
@@ -43,7 +44,7 @@ export class CallStacks {
    * operation waits: `pg` queues a query until its connection is ready, and sends it from a callback.
    */
   current(): CallStack {
-    const sites = programSites();
+    const sites = callSites(SITES_MAX).filter(isProgramSite);
     const own = sites.filter(isOwn);
     const inheritsOwn = this.inherited.length > 0 && !IN_PACKAGE.test(this.inherited[0]!.file);
     if (own.length === 0 && (inheritsOwn || sites.length === 0)) return this.inherited;
@@ -70,7 +71,12 @@ export class CallStacks {
     const operation = this.operations.current?.operation;
     const waiting = this.#waitingOfProgram();
     if (operation === undefined || waiting === undefined) return;
-    const own = programSites().filter(isOwn);
+    const sites = callSites(SITES_MAX);
+    const own = sites.filter((site) => isProgramSite(site) && isOwn(site));
+    // The `.then` after a call of many lines only continues it, so the operation still waits at the call.
+    const callee = sites[sites.indexOf(own[0]!) - 1];
+    const isChained = callee?.getTypeName() === 'Promise' && CHAINING.has(callee.getFunctionName());
+    if (isChained && waiting.has(operation)) return;
     const previous = waiting.get(operation) ?? [];
     // Each caller of a suspended function awaits it in turn, but the innermost line says the most.
     const caller = own.length < previous.length ? previous.at(-own.length) : undefined;
@@ -119,12 +125,10 @@ export class CallStacks {
   }
 }
 
-function programSites(): NodeJS.CallSite[] {
-  return callSites(SITES_MAX).filter((site) => {
-    const file = site.getFileName() ?? '';
-    const isWrapper = (site.getLineNumber() ?? 0) < 1 || site.getFunctionName() === WRAPPER;
-    return isProgramFile(file) && !isWrapper && !file.startsWith(OWN_DIRECTORY);
-  });
+function isProgramSite(site: NodeJS.CallSite): boolean {
+  const file = site.getFileName() ?? '';
+  const isWrapper = (site.getLineNumber() ?? 0) < 1 || site.getFunctionName() === WRAPPER;
+  return isProgramFile(file) && !isWrapper && !file.startsWith(OWN_DIRECTORY);
 }
 
 function isOwn(site: NodeJS.CallSite): boolean {
