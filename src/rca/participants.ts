@@ -5,7 +5,7 @@
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { isStepFault } from '../core/faults/protocol-step.ts';
 import type { Participants } from '../core/reproduction.ts';
-import { citedOperations } from '../core/verdict/cited-operations.ts';
+import { citedOperations, POINTED_OPS_MAX } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import {
   type Call,
@@ -19,8 +19,6 @@ import type { Recording } from './conclusion/mechanisms/recording.ts';
 import { lastObserver } from './conclusion/mechanisms/suspects.ts';
 import { lastedMsOf, type TracedHit, tracedHits } from './steps/step-hits.ts';
 
-/** A larger witness is a sum or an outage, and does not point at any of its operations. */
-const POINTED_OPS_MAX = 4;
 /** A program handles an error or a late reply within this time. */
 const AT_ONCE_MS = 20;
 

@@ -11,15 +11,13 @@ import type { Key } from '../core/history/op.ts';
 import { REQUESTS_MIN } from '../core/liveness/excuses.ts';
 import type { Leads, Participants, Reproduction } from '../core/reproduction.ts';
 import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
-import { citedOperations } from '../core/verdict/cited-operations.ts';
+import { citedOperations, POINTED_OPS_MAX } from '../core/verdict/cited-operations.ts';
 import type { Anomaly, TimeSpan } from '../core/verdict/verdict.ts';
 
 /** A worker takes a job, or a program handles an error, just after the operation has completed. */
 const AT_ONCE_NS = 20e6;
 /** The wider slices have everything that happened this close to the anomaly's origin. */
 const MARGINS_NS = { near: 0.25e9, far: 2e9 };
-/** A larger witness is a sum, such as all the adds to a counter, and does not point at any of them. */
-const POINTED_OPS_MAX = 4;
 /** Many operations may hang when a step fault hits. The request is probably that of one of the latest. */
 const HIT_OPS_MAX = 2;
 

@@ -2,6 +2,9 @@
 import { type History, NONE } from '../history/history.ts';
 import type { Anomaly } from './verdict.ts';
 
+/** A larger witness is a sum or an outage, and does not point at any of its operations. */
+export const POINTED_OPS_MAX = 4;
+
 /**
  * Returns invocations. A failed operation is no part of a linearizability witness, because it must have had
  * no effect. If the anomaly names one, it is the likely cause.

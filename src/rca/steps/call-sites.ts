@@ -3,6 +3,7 @@
  * helper, such as a function that makes every request; its caller says more.
  */
 import { isInPackage } from '../../core/code-position.ts';
+import type { CallStack } from '../../core/program-action.ts';
 import type { StackFrame } from '../../core/stack.ts';
 import type { Draft } from './draft.ts';
 import { shapeOf } from './repeats.ts';
@@ -23,14 +24,15 @@ export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {
       shapes.set(key, (shapes.get(key) ?? new Set()).add(shape));
     }
   }
-  return (step) => {
-    // A package may send a queued command later. Its frames then precede the line that waits for the result.
-    const own = Math.max(
-      0,
-      step.stack.findIndex((frame) => !isInPackage(frame)),
-    );
-    const counts = step.stack.slice(own).map((frame) => shapes.get(keyOf(step, frame))?.size ?? 1);
-    const position = counts.includes(1) ? counts.indexOf(1) : counts.findIndex((count) => count < counts[0]!);
-    return own + Math.max(0, position);
-  };
+  return (step) => tellingFrame(step.stack, (frame) => (shapes.get(keyOf(step, frame))?.size ?? 1) - 1);
+}
+
+/** Returns a position in the stack. `otherUses` counts the different things that a line also does. */
+export function tellingFrame(stack: CallStack, otherUses: (frame: StackFrame) => number): number {
+  // A package may send a queued command later. Its frames then precede the line that waits for the result.
+  const own = stack.findIndex((frame) => !isInPackage(frame));
+  if (own < 0) return 0;
+  const counts = stack.slice(own).map(otherUses);
+  const position = counts.includes(0) ? counts.indexOf(0) : counts.findIndex((count) => count < counts[0]!);
+  return own + Math.max(0, position);
 }

@@ -118,7 +118,7 @@ export function fateAt(call: Call, moment: number): Fate {
 }
 
 /** Whether the node had got an error, or no reply, by this moment. */
-export function isTroubled(call: Call, moment: number = NEVER): boolean {
+export function isUnsuccessful(call: Call, moment: number = NEVER): boolean {
   return (
     call.sent < moment && !call.isFarewell && !['done', 'committed', 'void'].includes(fateAt(call, moment))
   );

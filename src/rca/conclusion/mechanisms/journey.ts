@@ -5,7 +5,7 @@ import {
   decidingCall,
   isApplied,
   isSameData,
-  isTroubled,
+  isUnsuccessful,
   mayHaveApplied,
   NEVER,
 } from './calls.ts';
@@ -82,7 +82,7 @@ export function usualOperation(
   for (const run of runs) {
     const requests = run.requests
       .filter((each) => each.f === f && each.outcome === 'ok' && !isSuspect(each))
-      .filter(({ calls, node }) => !calls.some((call) => call.node === node && isTroubled(call)))
+      .filter(({ calls, node }) => !calls.some((call) => call.node === node && isUnsuccessful(call)))
       .slice(0, SAMPLES_MAX);
     const trails = requests.map((each) => trailOf(run, [each], !each.isRead && hasIds));
     const isCommon = ({ shape }: Call): boolean =>

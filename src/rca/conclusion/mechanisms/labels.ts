@@ -1,6 +1,7 @@
 /** The short forms in which a diagnosis quotes operations, calls and replies. */
 import { isInPackage, positionText } from '../../../core/code-position.ts';
 import type { CallStack } from '../../../core/program-action.ts';
+import { tellingFrame } from '../../steps/call-sites.ts';
 import type { Call } from './calls.ts';
 import type { OperationLabel, Quote } from './diagnosis.ts';
 import type { Recording, Request } from './recording.ts';
@@ -67,13 +68,12 @@ function callSite(run: Recording, call: Call): string | undefined {
       shape !== call.shape &&
       !isRejected,
   );
-  const own = call.stack.filter((frame) => !isInPackage(frame));
-  const counts = own.map(
+  const position = tellingFrame(
+    call.stack,
     ({ file, line }) =>
       different.filter(({ stack }) => stack.some((each) => each.line === line && each.file === file)).length,
   );
-  const position = counts.includes(0) ? counts.indexOf(0) : counts.findIndex((count) => count < counts[0]!);
-  return positionIn(position < 0 ? call.stack : own.slice(position));
+  return positionIn(call.stack.slice(position));
 }
 
 /** The user's nearest line, or else the position in a package. Undefined for a native program. */

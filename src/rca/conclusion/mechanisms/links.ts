@@ -1,6 +1,6 @@
 /** What went wrong between a node and one of its peers, and how far the node got in recovering from it. */
 import { logEventName } from '../../../core/log-event-name.ts';
-import { type Call, isTroubled, NEVER } from './calls.ts';
+import { type Call, isUnsuccessful, NEVER } from './calls.ts';
 import type { Connection } from './connections.ts';
 import type { CauseEvent } from './diagnosis.ts';
 import { callEvent, crashEvent, disconnectEvent, eventAt, responseEvent } from './events.ts';
@@ -45,7 +45,7 @@ export function isBroken(connection: Connection): boolean {
 }
 
 export function pendingCall({ calls }: Connection): Call | undefined {
-  return calls.find((call) => call.confirmed === NEVER && isTroubled(call));
+  return calls.find((call) => call.confirmed === NEVER && isUnsuccessful(call));
 }
 
 /** The end of a connection, with the call that was waiting on it if there was one. */
@@ -118,7 +118,7 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
   // The node has got over an idle connection's end if it has done its work since.
   const worked = step
     ? -1
-    : (calls.findLast((call) => call.kind !== 'other' && !isTroubled(call))?.sent ?? -1);
+    : (calls.findLast((call) => call.kind !== 'other' && !isUnsuccessful(call))?.sent ?? -1);
   const broken = link.broken.filter((each) => each.ended > worked || !each.isAnswered || pendingCall(each));
   const open = connections.filter(({ ended }) => ended >= until);
   const used = broken.filter((each) => each.isAnswered && each.calls.length > 0);

@@ -7,7 +7,7 @@ import {
   isApplied,
   isSameData,
   isSameStatement,
-  isTroubled,
+  isUnsuccessful,
   mayHaveApplied,
   NEVER,
 } from '../calls.ts';
@@ -27,7 +27,7 @@ export function sent(journey: Journey): Diagnosis | undefined {
     return undefined;
   const store = observer.calls.findLast(({ kind, protocol }) => kind === 'read' && protocol !== 'file')?.peer;
   if (store === undefined && !usual?.calls.some(isApplied)) return undefined;
-  const failed = trail.findLast((call) => isTroubled(call, responded));
+  const failed = trail.findLast((call) => isUnsuccessful(call, responded));
   // A batch may have carried the data.
   const carriers = run
     .callsOf(node, received, observer.received)
@@ -36,7 +36,7 @@ export function sent(journey: Journey): Diagnosis | undefined {
     );
   const mayStore = (call: Call): boolean =>
     call.protocol === 'other' || call.mayAlsoWrite
-      ? !isTroubled(call) && !call.isFarewell
+      ? !isUnsuccessful(call) && !call.isFarewell
       : appliedAt(call) < observer.received;
   if (carriers.some(mayStore)) return undefined;
   const check = request.calls.findLast(({ kind, confirmed }) => kind === 'read' && confirmed < responded);
@@ -44,7 +44,9 @@ export function sent(journey: Journey): Diagnosis | undefined {
     .callsOf(node, responded, NEVER)
     .find(
       (call) =>
-        call.peer === store && call.operation === undefined && (call.kind === 'write' || isTroubled(call)),
+        call.peer === store &&
+        call.operation === undefined &&
+        (call.kind === 'write' || isUnsuccessful(call)),
     );
   const reason = failed ?? check ?? flush;
   const crash = run.crashOf(node, responded, observer.responded);
@@ -96,7 +98,7 @@ export function committed(journey: Journey): Diagnosis | undefined {
       ];
     if (!isIncomplete(journey) && !isUnwanted && !isTorn) return undefined;
     const failed = calls.findLast(
-      (call) => call !== write && call.sent < request.responded && isTroubled(call, request.responded),
+      (call) => call !== write && call.sent < request.responded && isUnsuccessful(call, request.responded),
     );
     const failure = failed && callEvent(run, failed, { asOf: request.responded });
     if (own?.kind === 'begin' && own.connection !== write.connection)
@@ -229,14 +231,14 @@ export function acknowledged(journey: Journey): Diagnosis | undefined {
     (call) => call.kind === 'write' && (symptom === 'extra' || isObserved(journey, call)),
   );
   const write =
-    writes.find((call) => isTroubled(call, request.responded)) ??
+    writes.find((call) => isUnsuccessful(call, request.responded)) ??
     writes.find((call) => journey.hasId || isObserved(journey, call));
   if (write === undefined) return undefined;
   const next = request.calls.findLast(
     (call) =>
       call.sent > decidingCall(write).sent &&
       call.sent < request.responded &&
-      (call.isVoid || call.kind === 'read' || isTroubled(call)),
+      (call.isVoid || call.kind === 'read' || isUnsuccessful(call)),
   );
   const asOf = appliedAt(write) < request.responded ? request.responded : NEVER;
   return diagnosis(['acknowledged', 'missing'], request, [

@@ -1,5 +1,13 @@
 /** The stages of the read that revealed the anomaly: whom its node asked, and what it did with the reply. */
-import { appliedAt, type Call, decidingCall, isApplied, isSameData, isTroubled, NEVER } from '../calls.ts';
+import {
+  appliedAt,
+  type Call,
+  decidingCall,
+  isApplied,
+  isSameData,
+  isUnsuccessful,
+  NEVER,
+} from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import {
   callEvent,
@@ -122,7 +130,7 @@ function firstMismatch(run: Recording, query: Call, shared: readonly Call[]): Op
   }
   const broken = run
     .callsOf(query.node, run.lastStart(query.node, query.sent), query.sent)
-    .filter((call) => call.peer === query.peer && call.confirmed === NEVER && isTroubled(call));
+    .filter((call) => call.peer === query.peer && call.confirmed === NEVER && isUnsuccessful(call));
   const last = broken.find(({ connection }) => connection === broken.at(-1)!.connection);
   return last === undefined ? [] : [callEvent(run, last)];
 }
@@ -160,7 +168,7 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
   const { run, request, observer, hops } = journey;
   if (!mayBeMissed(journey) || !observer.isRead) return undefined;
   const asked = observer.calls.filter(
-    (call) => call.protocol !== 'file' && !isTroubled(call, observer.responded),
+    (call) => call.protocol !== 'file' && !isUnsuccessful(call, observer.responded),
   );
   const query = asked.findLast(({ kind }) => kind === 'read');
   const write = hops.find((call) => call.protocol !== 'file' && appliedAt(call) < request.responded);
@@ -200,7 +208,7 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
   const fill = query ? undefined : lastFill(journey, holder);
   const isOld =
     fill !== undefined &&
-    (isTroubled(fill) || fill.answered < (write ? appliedAt(write) : request.responded));
+    (isUnsuccessful(fill) || fill.answered < (write ? appliedAt(write) : request.responded));
   const unasked = eventAt(run, observer.node, observer.responded, {
     kind: 'omission',
     what: 'ask',
@@ -209,7 +217,7 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
   });
   return diagnosis(['observed', 'missing'], request, [
     isOld &&
-      (!isTroubled(fill) && fill.confirmed > (write?.confirmed ?? NEVER)
+      (!isUnsuccessful(fill) && fill.confirmed > (write?.confirmed ?? NEVER)
         ? replyEvent(run, fill)
         : callEvent(run, fill)),
     write ? callEvent(run, write) : responseEvent(run, request),

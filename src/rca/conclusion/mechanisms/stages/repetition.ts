@@ -1,5 +1,5 @@
 /** A stage that the data passed twice, and what happened between the two times. */
-import { appliedAt, type Call, decidingCall, isSameData, isSameStatement, isTroubled } from '../calls.ts';
+import { appliedAt, type Call, decidingCall, isSameData, isSameStatement, isUnsuccessful } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, eventAt, type Optional, overlapEvent } from '../events.ts';
 import { basisOf, type Journey } from '../journey.ts';
@@ -102,7 +102,7 @@ function isRetry({ run }: Journey, [first, second]: Pair): boolean {
   const isSameTask =
     first.node === second.node && first.operation === second.operation && first.operation !== undefined;
   return (
-    isTroubled(first, second.sent) &&
+    isUnsuccessful(first, second.sent) &&
     (isBroken || isSameTask) &&
     !run.crashOf(first.node, first.sent, second.sent)
   );
@@ -142,7 +142,7 @@ function between(journey: Journey, [first, second]: Pair): Optional[] {
   const rival = !readBack && symptom === 'inconsistent' && overwrittenRival(journey, [first, second]);
   return [
     keyRemoval(run, trail, first, second),
-    (hasFailed || (crash && record && isTroubled(record)) || storeCrash !== undefined) && recordEvent,
+    (hasFailed || (crash && record && isUnsuccessful(record)) || storeCrash !== undefined) && recordEvent,
     crashEvent(run, crash ?? storeCrash),
     omitted &&
       eventAt(run, first.node, crash.at, {

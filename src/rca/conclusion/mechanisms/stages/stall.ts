@@ -1,5 +1,5 @@
 /** Compares what a node did before a disturbance with what it did afterwards. */
-import { type Call, fateAt, isApplied, isSameData, isTroubled, NEVER, namesKey } from '../calls.ts';
+import { type Call, fateAt, isApplied, isSameData, isUnsuccessful, NEVER, namesKey } from '../calls.ts';
 import type { CauseEvent, Diagnosis } from '../diagnosis.ts';
 import { callEvent, diagnosis, eventAt, type Optional, overlapEvent, responseEvent } from '../events.ts';
 import { firstOf, type Usual } from '../journey.ts';
@@ -22,10 +22,10 @@ const SESSION_COMMANDS = new Set<string | undefined>(['SET', 'USE', 'PREPARE', '
 /** A request was not served although no fault was active any more. */
 export function resumed(run: Recording, request: Request, usual: Usual | undefined): Diagnosis | undefined {
   const own = request.calls.filter((call) => call.protocol !== 'file' && call.sent < request.responded);
-  // A node that waits for another one is not to blame, so the last troubled call is the most telling.
+  // A node that waits for another one is not to blame, so the last unsuccessful call is the most telling.
   const failed =
-    own.findLast((call) => call.node !== request.node && isTroubled(call)) ??
-    own.find((call) => isTroubled(call, request.responded));
+    own.findLast((call) => call.node !== request.node && isUnsuccessful(call)) ??
+    own.find((call) => isUnsuccessful(call, request.responded));
   if (failed !== undefined)
     return failingCall(linkOf(run, failed.node, failed.peer, failed.sent), failed, request);
   const { node, f, received } = request;
@@ -49,7 +49,9 @@ export function resumed(run: Recording, request: Request, usual: Usual | undefin
     : [...run.connections.values()].flatMap((each) => (each.node === node ? each.peer : []));
   return firstOf([...new Set(peers)], (peer) => {
     if (
-      since.some((call) => call.peer === peer && !isTroubled(call) && (omitted ?? call).shape === call.shape)
+      since.some(
+        (call) => call.peer === peer && !isUnsuccessful(call) && (omitted ?? call).shape === call.shape,
+      )
     )
       return undefined;
     const link = linkOf(run, node, peer, NEVER);
@@ -104,9 +106,12 @@ function failingCall(link: Link, failed: Call, request: Request): Diagnosis {
   const alike = run
     .callsOf(node, -1, NEVER)
     .filter((call) => call.peer === peer && call.shape === failed.shape);
-  const since = alike.findLastIndex((call) => call.sent < failed.sent && !isTroubled(call));
+  const since = alike.findLastIndex((call) => call.sent < failed.sent && !isUnsuccessful(call));
   const count = alike.slice(since + 1).filter((call) => fateAt(call, NEVER) === fate).length;
-  const event = callEvent(run, failed, { count, ...(!isTroubled(failed) && { asOf: request.responded }) });
+  const event = callEvent(run, failed, {
+    count,
+    ...(!isUnsuccessful(failed) && { asOf: request.responded }),
+  });
   const holder = run.calls.find(
     (call) =>
       isLeftOpen(run, call, failed.sent) &&
@@ -141,7 +146,7 @@ function failingCall(link: Link, failed: Call, request: Request): Diagnosis {
 
 /** Another command for the same script, or one that sets up the session. */
 function isSetUpFor(call: Call, failed: Call): boolean {
-  if (call.command === failed.command || call.peer !== failed.peer || isTroubled(call)) return false;
+  if (call.command === failed.command || call.peer !== failed.peer || isUnsuccessful(call)) return false;
   return call.shape === failed.shape || (call.kind === 'other' && SESSION_COMMANDS.has(call.command));
 }
 
@@ -171,7 +176,7 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
       isFetch(call) &&
       touches(call) &&
       call.answered > put.received &&
-      (!isTroubled(call) || (isWaiting(call) && !run.crashOf(call.node, call.sent, until))),
+      (!isUnsuccessful(call) || (isWaiting(call) && !run.crashOf(call.node, call.sent, until))),
   );
   const isPushed = run
     .callsOf(put.peer, put.received, until)
@@ -192,7 +197,7 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
       // A call that was answered has an effect, such as a subscription, for as long as its connection lasts.
       const stopped = [...lastOfShape.values()].filter(
         (call) =>
-          isTroubled(call) ||
+          isUnsuccessful(call) ||
           (call.sent < put.received &&
             (isFetch(call) || link.broken.some(({ calls }) => calls.includes(call)))),
       );

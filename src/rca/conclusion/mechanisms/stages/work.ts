@@ -1,5 +1,5 @@
 /** The stages of work that takes several steps: handed to a worker, and finished. */
-import { appliedAt, type Call, decidingCall, isSameData, isTroubled, NEVER } from '../calls.ts';
+import { appliedAt, type Call, decidingCall, isSameData, isUnsuccessful, NEVER } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, eventAt, type Optional } from '../events.ts';
 import {
@@ -112,7 +112,7 @@ export function finished(journey: Journey): Diagnosis | undefined {
     .callsOf(node, (take ?? last).confirmed, last === take || take === undefined ? until : last.sent)
     .find(
       (call) =>
-        isTroubled(call, until) &&
+        isUnsuccessful(call, until) &&
         call.change !== 'takes' &&
         (trail.includes(call) || run.requestOf(call)?.node !== node),
     );
@@ -121,7 +121,7 @@ export function finished(journey: Journey): Diagnosis | undefined {
     node,
     crash?.at ?? Math.min(Math.max(answered, failed?.sent ?? -1), until),
   );
-  const isInterrupted = crash !== undefined || failed !== undefined || isTroubled(last, until);
+  const isInterrupted = crash !== undefined || failed !== undefined || isUnsuccessful(last, until);
   // If the observer read from memory, only a comparison shows that a further write was due.
   const isDue =
     take !== undefined || omission !== undefined || observer.calls.some(({ kind }) => kind === 'read');
@@ -162,7 +162,7 @@ function hungWorker(journey: Journey): Diagnosis | undefined {
     last.sent > observer.received ||
     last.confirmed !== NEVER ||
     last.closing ||
-    !isTroubled(last)
+    !isUnsuccessful(last)
   )
     return undefined;
   return {
