@@ -337,7 +337,7 @@ async function runAssembled(
     });
   const { scenario } = periods;
   const lastWords = cluster.lastWords?.() ?? [];
-  const { starved = [], egress } = cluster;
+  const { starved = [], egress, undecodedLinks = [] } = cluster;
   const evidence: RunEvidence = {
     historyLines: history.length,
     logLines: logs.length === 0 ? 0 : logLines,
@@ -350,6 +350,7 @@ async function runAssembled(
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),
     ...(starved.length > 0 && { starved }),
     ...(egress !== undefined && { egress }),
+    ...(undecodedLinks.length > 0 && { undecodedLinks }),
     ...(lastWords.length > 0 && { lastWords }),
     ...request.inherited,
   };

@@ -475,6 +475,8 @@ export interface Cluster {
   readonly starved?: readonly TimeSpan[];
   /** See `RunEvidence.egress`. Complete once the cluster is closed. */
   readonly egress?: EgressEvidence | undefined;
+  /** See `RunEvidence.undecodedLinks`. */
+  readonly undecodedLinks?: readonly Required<Link>[];
   /** What has run of the files of simulated Node programs. */
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */

@@ -15,6 +15,7 @@ import { ManifestsBackend } from './kubernetes/pods/backend.ts';
 import { POD_CAPABILITIES } from './kubernetes/pods/permissions.ts';
 import { AgentBackend } from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
+import { LINK_CAPABILITIES } from './linux/links/protocol.ts';
 import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
 import { checkBuilt } from './linux/paths.ts';
 import local from './local.ts';
@@ -61,6 +62,7 @@ const kubernetes: Deployment = {
     'net.partition',
     ...NETWORK_CAPABILITIES,
     'net.dns',
+    ...LINK_CAPABILITIES,
     'process.kill',
     'process.pause',
     ...POD_CAPABILITIES,

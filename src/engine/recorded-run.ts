@@ -11,6 +11,7 @@ import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Plan } from '../core/plan.ts';
 import { type RecoveryPeriod, type Scenario, withWholeRecovery } from '../core/scenario.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
+import { lackingCapabilities } from '../deployments/lacking-capabilities.ts';
 import { assemble } from '../run/assemble.ts';
 import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
@@ -78,8 +79,12 @@ export async function recordedRun(request: RecordingRequest, context: Context): 
     });
     return await recorded.catch((thrown) => {
       const isMisfit = thrown instanceof BadInputError && thrown.code === 'client-misfit';
+      const isRejected = isMisfit || lackingCapabilities(thrown).length > 0;
       // The message has the whole finding, and a run without operations has nothing to show.
-      if (isMisfit && statSync(path.join(writer.dir, FILES.history), { throwIfNoEntry: false })?.size === 0) {
+      if (
+        isRejected &&
+        statSync(path.join(writer.dir, FILES.history), { throwIfNoEntry: false })?.size === 0
+      ) {
         removeRun(writer.dir);
         if (latest !== null) linkLatest(runsDir, latest);
       }

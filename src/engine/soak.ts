@@ -9,6 +9,7 @@ import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { reasoned } from '../core/verdict/reason.ts';
+import { lackingCapabilities } from '../deployments/lacking-capabilities.ts';
 import { assemble } from '../run/assemble.ts';
 import { noteFallbacks } from '../run/native-fallback.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
@@ -113,6 +114,10 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         },
       },
       onOutcome(outcome, job) {
+        if ('error' in outcome && drawsFaults && search?.replaceLast(lackingCapabilities(outcome.error))) {
+          observer.note(`faultline: the soak continues without some faults: ${messageOf(outcome.error)}`);
+          return false;
+        }
         if (!opening.includes(job.spec)) search?.add(job, outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;

@@ -257,6 +257,7 @@ const evidence = v.object({
   recordedReasons: v.optional(strings),
   lastWords: v.optional(strings),
   egress: v.optional(EGRESS_EVIDENCE),
+  undecodedLinks: v.optional(v.array(v.object({ from: string, to: string, port: number }))),
   heldUp: v.optional(v.string()),
   starved: v.optional(v.array(v.object({ fromNs: number, untilNs: number }))),
 });

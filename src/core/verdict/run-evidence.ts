@@ -32,6 +32,8 @@ export interface RunEvidence {
   readonly starved?: readonly TimeSpan[];
   /** The connections that left the run. Omitted if there were none, and none could pass unseen. */
   readonly egress?: EgressEvidence;
+  /** The intercepted links whose traffic was encrypted or of an unknown protocol, with the server's port. */
+  readonly undecodedLinks?: readonly { readonly from: string; readonly to: string; readonly port: number }[];
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;
   /** Why a run that was stored without evidence is unknown. */

@@ -31,7 +31,9 @@ export interface NetworkHost {
   readonly peers?: readonly NodeId[];
 }
 
-export interface AgentNetworkOptions<Host extends NetworkHost = NetworkHost> {
+export type HostIdentity = Omit<NetworkHost, 'agent'>;
+
+export interface AgentNetworkOptions<Host extends HostIdentity = NetworkHost> {
   readonly hosts: readonly Host[];
   /** The host of each node. Default: the one of the same name. */
   readonly hostOf?: ReadonlyMap<NodeId, NodeId>;
@@ -77,7 +79,7 @@ export class AgentNetwork {
   }
 }
 
-export class Hosts<Host extends NetworkHost = NetworkHost> {
+export class Hosts<Host extends HostIdentity = NetworkHost> {
   readonly all: readonly Host[];
   readonly inject: NonNullable<AgentNetworkOptions['inject']>;
   readonly #hostOf: ReadonlyMap<NodeId, NodeId> | undefined;
@@ -107,7 +109,7 @@ export class Hosts<Host extends NetworkHost = NetworkHost> {
   }
 
   /** Nodes on the same host, and nodes that share no network, have no link to break. */
-  #flowsOf({ id, peers }: NetworkHost, links: readonly Link[]): Flow[] {
+  #flowsOf({ id, peers }: HostIdentity, links: readonly Link[]): Flow[] {
     const flows = links.flatMap(({ from, to, ...port }): Flow[] => [
       ...(this.#idOf(to) === id ? [{ peer: this.#idOf(from), direction: 'in' as const, ...port }] : []),
       ...(this.#idOf(from) === id ? [{ peer: this.#idOf(to), direction: 'out' as const, ...port }] : []),

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import type { Client } from '../../core/client.ts';
-import type { Cluster, Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
+import type { Cluster, Faults, Link, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
@@ -171,6 +171,10 @@ export class RealCluster implements Cluster {
     return this.#backend.egress;
   }
 
+  get undecodedLinks(): readonly Required<Link>[] {
+    return this.#backend.links?.undecoded ?? [];
+  }
+
   get heldUp(): string | undefined {
     return this.#backend.heldUp;
   }
@@ -206,14 +210,13 @@ export class RealCluster implements Cluster {
 
   async heal(): Promise<void> {
     const { process } = this.faults;
-    // Without links, the heal must queue its calls at once, or a fault that is requested later overtakes it.
-    const { links } = this.#backend;
-    if (links !== undefined) await this.#unlessInterrupted(() => links.heal());
+    // The heal must queue all of its calls at once, or a fault that is requested later overtakes it.
+    const ofLinks = this.#unlessInterrupted(() => this.#backend.links?.heal());
     // The resume of a node that is down waits for its start, if one is in progress.
     const resume = ({ id, state }: NodeView): MaybePromise<unknown> =>
       state === 'down' ? this.#unlessInterrupted(() => process.resume([id])) : process.resume([id]);
     // An agent's heal also resumes its node, but the view would not show that.
-    await Promise.all([...this.view.nodes.map(resume), this.#backend.heal()]);
+    await Promise.all([ofLinks, ...this.view.nodes.map(resume), this.#backend.heal()]);
     for (const links of Object.values(this.#state.supervisor?.faultyLinks ?? {})) links.length = 0;
     await this.#unlessInterrupted(() => process.start(this.nodes, { skipsExited: true }));
     await this.#backend.throwIfFailed?.();

@@ -30,6 +30,8 @@ export interface Choice {
   readonly misses: number;
   /** Set for a server target. */
   readonly facts?: SystemFacts | undefined;
+  /** What the deployment declares, but its machines have turned out to lack. */
+  readonly lacking?: readonly Capability[];
 }
 
 /** What a recipe draws one seed from. */

@@ -61,13 +61,14 @@ export async function sampleScenario(
   // A test command has a load of its own, which no recipe can replace.
   const recipe = workload === TEST_COMMANDS && chosen.hasExactLoad ? recipeNamed('light-load') : chosen;
   const round = Math.floor(choice.count / (recipe.isPerWorkload ? workloads.length : 1));
+  const canRun = ({ needs }: Nemesis): boolean => !needs.some((need) => choice.lacking?.includes(need));
   const draw: Draw = {
     ...choice,
     round,
     facts: choice.facts ?? NO_FACTS,
     load: loadInTurn(recipe, { ...choice, round }, subject),
     open: openOptions(input, target),
-    possible: await possibleNemeses({ ...input, workload }, true, catalog),
+    possible: (await possibleNemeses({ ...input, workload }, true, catalog)).filter(canRun),
     areNemesesGiven: input.nemeses !== undefined,
     isReal,
     random: new KeyedRandom(seed, 'search').at(0),
@@ -85,7 +86,7 @@ export async function sampleScenario(
     },
     seed,
     catalog,
-    (possible, choices) => choose(withRivals(possible, rivals), choices),
+    (possible, choices) => choose(withRivals(possible, rivals).filter(canRun), choices),
   );
   const opTimeoutSMin = isReal && input.opTimeoutS === undefined ? REAL_OP_TIMEOUT_S_MIN : 0;
   const scenario = { ...sampled, opTimeoutS: Math.max(sampled.opTimeoutS, opTimeoutSMin) };

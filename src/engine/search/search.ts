@@ -14,6 +14,7 @@
  * Some seeds are *branches*. A branch repeats an earlier run up to a rare state, which the `Corpus` selects,
  * and continues from there with new random choices.
  */
+import type { Capability } from '../../core/cluster.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
@@ -64,6 +65,7 @@ export class Search {
   readonly #rareCalls = new RareCalls();
   #nodeFacts: readonly NodeFacts[] = [];
   #observed: Topology | undefined;
+  #lacking: readonly Capability[] = [];
   #servesLate = false;
   #hasValidBurst = false;
 
@@ -120,11 +122,19 @@ export class Search {
       return branchOf(this.#input, scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
     }
     const [turn, misses] = [this.#firstSeed + count, this.#ledger.misses(recipe)];
+    const lacking = this.#lacking.length > 0 && { lacking: this.#lacking };
     return {
       input: this.#input,
       seed,
-      open: { recipe: recipe.name, count, turn, misses, facts: this.#facts() },
+      open: { recipe: recipe.name, count, turn, misses, facts: this.#facts(), ...lacking },
     };
+  }
+
+  /** Later seeds do without these capabilities. Returns false if that changes nothing. */
+  leaveOut(capabilities: readonly Capability[]): boolean {
+    const added = capabilities.filter((each) => !this.#lacking.includes(each));
+    this.#lacking = [...this.#lacking, ...added];
+    return added.length > 0;
   }
 
   learn(spec: SeedSpec, outcome: SeedOutcome): void {
@@ -168,7 +178,9 @@ export class Search {
   }
 
   #unmetNeeds(recipe: Recipe): readonly string[] {
-    return this.#real === undefined ? [] : unmetNeeds(recipe, this.#input, this.#real);
+    if (this.#real === undefined) return [];
+    const capabilities = this.#real.capabilities.filter((each) => !this.#lacking.includes(each));
+    return unmetNeeds(recipe, this.#input, { ...this.#real, capabilities });
   }
 
   #affordableWeights(): Map<Recipe, number> {
@@ -212,6 +224,7 @@ export class OrderedSearch {
   /** Outcomes that the search has yet to learn, and the number that it has. */
   readonly #pending: (readonly [SeedSpec, SeedOutcome])[] = [];
   #learned = 0;
+  #isReplacing = false;
 
   constructor(search: Search) {
     this.#search = search;
@@ -220,6 +233,15 @@ export class OrderedSearch {
   /** Takes the outcome of each job, in the order of the jobs. */
   add({ spec }: SeedJob, outcome: SeedOutcome): void {
     this.#pending.push([spec, outcome]);
+  }
+
+  /**
+   * Takes the place of `add` for a real seed that could not start without these capabilities. Returns whether
+   * the next job replaces that seed.
+   */
+  replaceLast(lacking: readonly Capability[]): boolean {
+    this.#isReplacing = this.#search.leaveOut(lacking);
+    return this.#isReplacing;
   }
 
   /** Call when no more seeds will be chosen. The summary then covers all outcomes. */
@@ -241,8 +263,11 @@ export class OrderedSearch {
       const horizon = this.#search.lacksTopology && index <= PROBES_MAX ? index : index - lag;
       while (this.#learned + this.#pending.length < horizon) yield WAIT;
       for (; this.#learned < horizon; this.#learned++) this.#search.learn(...this.#pending.shift()!);
-      const spec = this.#search.next(firstSeed + index);
-      yield { ...positionedJob(spec, preceding.length + index, total), coverage: true };
+      do {
+        this.#isReplacing = false;
+        const spec = this.#search.next(firstSeed + index);
+        yield { ...positionedJob(spec, preceding.length + index, total), coverage: true };
+      } while (this.#isReplacing);
     }
   }
 }

@@ -7,6 +7,7 @@ import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import type { EgressEvidence } from '../../../core/verdict/egress.ts';
 import type { ServerNode } from '../../../target/server-target.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
+import type { InterceptedLinks } from '../../linux/links/intercepted-links.ts';
 import { PublishedPorts } from '../../project/published-ports.ts';
 import { QuietPeriods } from '../../project/quiet-periods.ts';
 import { ProjectStartup, projectStartTimeoutS } from '../../project/startup.ts';
@@ -170,6 +171,14 @@ export class ManifestsBackend implements NodeBackend {
 
   get heldUp(): string | undefined {
     return this.#monitor.heldUp;
+  }
+
+  get links(): InterceptedLinks | undefined {
+    return this.#agents.links;
+  }
+
+  callees(): Promise<Map<NodeId, NodeId[]>> {
+    return this.#agents.callees();
   }
 
   excusedMs(): number {

@@ -1,6 +1,7 @@
 /** What the agents in the sidecars of a user's pods do for a run. */
 import type { Faults } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
+import type { InterceptedLinks } from '../../linux/links/intercepted-links.ts';
 import type { PortQuery, PortState } from '../../project/sidecar/protocol.ts';
 import type { CommandContainers } from '../../project/test-commands/command-runner.ts';
 import type { FoundCommand } from '../../project/test-commands/find-commands.ts';
@@ -12,6 +13,9 @@ import type { FoundCommand } from '../../project/test-commands/find-commands.ts'
 export interface PodAgents {
   readonly faults: Required<Pick<Faults, 'net' | 'connections' | 'dns'>>;
   readonly commands: CommandContainers;
+  /** See `NodeBackend`. */
+  readonly links: InterceptedLinks | undefined;
+  callees(): Promise<Map<NodeId, NodeId[]>>;
   /** Sends SIGKILL to the processes of the pod's own containers. Resolves to a main process's id, or null. */
   kill(node: NodeId): Promise<number | null>;
   /** Stops those processes until `resume`, or until the lease expires. */

@@ -8,6 +8,8 @@ import { CLIENTS } from '../../../core/cluster.ts';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
+import type { InterceptedLinks } from '../../linux/links/intercepted-links.ts';
+import type { LinkHost } from '../../linux/links/real-step-faults.ts';
 import type { Contact, Peers } from '../../linux/network/protocol.ts';
 import type { Fence } from '../fence/fence.ts';
 import { jobOf, type Pod } from '../objects.ts';
@@ -15,6 +17,7 @@ import { AGENT_CONTAINER } from '../own-pods.ts';
 import type { Placement } from '../pods/placement.ts';
 import { RELAY_POD } from '../relay.ts';
 import { filtersPackets } from './injection.ts';
+import { interceptingPod } from './intercepting-pod.ts';
 import { NodeHost } from './node-host.ts';
 import { type PodAccess, PodLink } from './pod-link.ts';
 import { type FaultCounts, NO_FAULTS, OUTPUT_DIRECTORY } from './protocol.ts';
@@ -27,6 +30,7 @@ export interface RosterOptions {
   readonly placement: Placement;
   readonly needs: BackendSpec['needs'];
   readonly fence: Pick<Fence, 'egress' | 'rulesFor'> | undefined;
+  readonly intercepted: InterceptedLinks | undefined;
   /** `name` is the pod's node, or its Job. */
   onLog(name: NodeId, text: string, link: PodLink): void;
   onFailure(error: unknown): void;
@@ -39,6 +43,8 @@ interface Member {
   stage: 'waiting' | 'preparing' | 'prepared';
   /** The node whose faults the agent has. */
   adopted: NodeId | undefined;
+  /** Set while the pod intercepts the links of that node. */
+  linkHost?: LinkHost;
   /** The peers that the agent has, as JSON. */
   peers: string;
   /** The egress rules that the agent has, as JSON. Undefined if the pod is not fenced. */
@@ -85,9 +91,11 @@ export class PodRoster {
   #update(): void {
     const { namespace, placement } = this.#options;
     const pods = new Map(namespace.pods.all.map((pod) => [pod.metadata.uid, pod]));
-    for (const [uid, { link }] of this.#members) {
+    for (const [uid, { link, linkHost }] of this.#members) {
       link.update(pods.get(uid));
-      if (link.isOver && !pods.has(uid)) this.#members.delete(uid);
+      if (!link.isOver || pods.has(uid)) continue;
+      this.#members.delete(uid);
+      if (linkHost !== undefined) this.#options.intercepted?.detach(linkHost);
     }
     if (this.#isClosed) return;
     for (const [uid, pod] of pods) if (!this.#members.has(uid) && hasSidecar(pod)) this.#add(pod);
@@ -177,12 +185,21 @@ export class PodRoster {
     if (node !== adopted) {
       const faults = this.hosts.get(node)?.faults ?? NO_FAULTS;
       updates.push(link.call('adopt', faults).then((counts) => this.#retain(adopted, counts)));
+      updates.push(this.#intercept(member, node));
     }
     if (updates.length === 0) return;
     member.peers = JSON.stringify(peers);
     member.adopted = node;
     member.updated = Promise.all([member.updated, ...updates]).then(() => {});
     this.#watch(member.updated);
+  }
+
+  async #intercept(member: Member, node: NodeId): Promise<void> {
+    const { intercepted } = this.#options;
+    if (intercepted === undefined) return;
+    if (member.linkHost !== undefined) intercepted.detach(member.linkHost);
+    member.linkHost = interceptingPod(node, member.link);
+    await intercepted.attach(member.linkHost);
   }
 
   /** If the watch still shows an old pod with an address that has been reused, the live pod has it. */

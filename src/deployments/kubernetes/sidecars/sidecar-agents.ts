@@ -2,6 +2,8 @@
 import type { NodeId } from '../../../core/node.ts';
 import { AgentNetwork } from '../../linux/agent-net.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
+import { InterceptedLinks } from '../../linux/links/intercepted-links.ts';
+import { calleesByNode } from '../../linux/network/observed-calls.ts';
 import { QuietPeriods, quietRequestIn } from '../../project/quiet-periods.ts';
 import type { PortQuery, PortState } from '../../project/sidecar/protocol.ts';
 import type { FoundCommand } from '../../project/test-commands/find-commands.ts';
@@ -14,7 +16,7 @@ import { PodRoster, type RosterOptions } from './pod-roster.ts';
 
 export interface SidecarAgentsOptions {
   readonly namespace: PodAccess;
-  readonly spec: Pick<BackendSpec, 'workload' | 'needs' | 'events'>;
+  readonly spec: Pick<BackendSpec, 'workload' | 'needs' | 'events' | 'onNote'>;
   readonly placement: Placement;
   readonly fence?: RosterOptions['fence'];
   /**
@@ -27,6 +29,7 @@ export interface SidecarAgentsOptions {
 export class SidecarAgents implements PodAgents {
   readonly faults: PodAgents['faults'];
   readonly commands: PodCommands;
+  readonly links: InterceptedLinks | undefined;
   readonly #events: BackendSpec['events'];
   readonly #findsCommands: boolean;
   readonly #roster: PodRoster;
@@ -45,16 +48,19 @@ export class SidecarAgents implements PodAgents {
       for (const node of placement.nodes) events.onSpared(node);
     };
     this.#quiet = quiet ?? { periods: new QuietPeriods(onWithheld), heal: async () => {} };
+    const inject = this.#quiet.periods.inject.bind(this.#quiet.periods);
+    this.links = InterceptedLinks.create(spec, { inject });
     this.#roster = new PodRoster({
       namespace,
       placement,
       needs,
       fence,
+      intercepted: this.links,
       onLog: (name, text, link) => this.#onLog(name, text, link),
       onFailure: (error) => events.onFailure(error),
     });
     const hosts = [...this.#roster.hosts.values()];
-    this.#net = new AgentNetwork({ hosts, inject: (act) => this.#quiet.periods.inject(act) });
+    this.#net = new AgentNetwork({ hosts, inject });
     this.faults = this.#net.faults;
     this.commands = new PodCommands(namespace, (node) => this.#runningPod(node));
   }
@@ -89,6 +95,14 @@ export class SidecarAgents implements PodAgents {
 
   async portStates(node: NodeId, queries: readonly PortQuery[]): Promise<PortState[] | undefined> {
     return this.#roster.linksOf(node)[0]?.call('portStates', queries);
+  }
+
+  async callees(): Promise<Map<NodeId, NodeId[]>> {
+    const tables = [...this.#roster.hosts.keys()].map(async (node) => {
+      const sockets = await this.#roster.linksOf(node)[0]?.call('peerSockets', undefined);
+      return sockets === undefined ? [] : [[node, sockets] as const];
+    });
+    return calleesByNode(new Map((await Promise.all(tables)).flat()));
   }
 
   /** If an agent has just been lost in a live pod, that failure is reported before this resolves. */
@@ -134,6 +148,7 @@ export class SidecarAgents implements PodAgents {
   async #lift(): Promise<void> {
     if (!this.#quiet.periods.hasInjected) return;
     await this.#net.lift();
+    await this.links?.lift();
     await this.#quiet.heal();
     await this.#resume([...this.#paused.keys()]);
   }

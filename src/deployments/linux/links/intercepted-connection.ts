@@ -88,6 +88,12 @@ export class InterceptedConnection {
     this.#settle(true);
   }
 
+  /** Resets both ends and loses the held packets, even if the kernel of a killed end has reset it first. */
+  abort(): void {
+    if (this.state === 'ended') this.state = 'open';
+    this.end('reset');
+  }
+
   #onHandshake(sender: End, packet: QueuedPacket): void {
     packet.accept();
     const isAnswer = sender === this.server && packet.acknowledged === this.caller.sequenceAt(0);

@@ -1,11 +1,10 @@
 /** The control process's view of the links that agents intercept: their steps, and their faults. */
 import { CLIENTS, type Effect, type Faults, type Link } from '../../../core/cluster.ts';
+import { BadInputError, FaultlineError } from '../../../core/errors.ts';
 import type { ProtocolStep } from '../../../core/faults/protocol-step.ts';
 import type { ProxyOutage } from '../../../core/faults/proxy-outage.ts';
-import type { NodeId } from '../../../core/node.ts';
 import type { ClusterSpec } from '../../deployment.ts';
 import { type AgentNetworkOptions, Hosts } from '../agent-net.ts';
-import type { Flow } from '../network/protocol.ts';
 import { LINK_CAPABILITIES } from './protocol.ts';
 import { type LinkHost, RealStepFaults, type RealStepParts } from './real-step-faults.ts';
 
@@ -13,28 +12,71 @@ interface LinkSpec extends Pick<ClusterSpec, 'needs' | 'onNote'> {
   readonly events: { onFailure(error: unknown): void };
 }
 
+type HostOptions = Omit<AgentNetworkOptions, 'hosts'>;
+
+interface Outage {
+  readonly links: readonly Link[];
+  readonly outage: ProxyOutage;
+}
+
 export class InterceptedLinks {
   readonly #spec: LinkSpec;
   readonly #hosts: Hosts<LinkHost>;
-  readonly #seen = new Map<NodeId, readonly ProtocolStep[]>();
+  /** The list that `#hosts` reads. */
+  readonly #attached: LinkHost[] = [];
+  readonly #seen = new Map<LinkHost, readonly ProtocolStep[]>();
+  readonly #undecoded = new Map<string, Required<Link>>();
+  #outages: Outage[] = [];
   #stepFaults: RealStepFaults | undefined;
   #acceptedCount = 0;
   #isClosed = false;
 
-  private constructor(spec: LinkSpec, hosts: Hosts<LinkHost>) {
+  private constructor(spec: LinkSpec, options: HostOptions) {
     this.#spec = spec;
-    this.#hosts = hosts;
+    this.#hosts = new Hosts({ ...options, hosts: this.#attached });
   }
 
-  /** Intercepts nothing unless the run's faults need it. The agents are prepared, and no node has started. */
+  /** Returns links without hosts, or undefined if the run does not need interception. */
+  static create(spec: LinkSpec, options: HostOptions): InterceptedLinks | undefined {
+    if (!LINK_CAPABILITIES.some((each) => spec.needs.includes(each))) return undefined;
+    return new InterceptedLinks(spec, options);
+  }
+
+  /** As `create`, for hosts that last as long as the run. */
   static async open(
     spec: LinkSpec,
     options: AgentNetworkOptions<LinkHost>,
   ): Promise<InterceptedLinks | undefined> {
-    if (!LINK_CAPABILITIES.some((each) => spec.needs.includes(each))) return undefined;
-    const decodes = spec.needs.includes('net.steps');
-    await Promise.all(options.hosts.map(({ id, agent }) => agent.call('intercept', { node: id, decodes })));
-    return new InterceptedLinks(spec, new Hosts(options));
+    const links = InterceptedLinks.create(spec, options);
+    await Promise.all(options.hosts.map((host) => links?.attach(host)));
+    return links;
+  }
+
+  /**
+   * The host's agent is prepared, and its node has not started. The host gets the active faults in the same
+   * turn in which it joins, so that it misses no change. Throws `BadInputError` if it cannot intercept.
+   */
+  async attach(host: LinkHost): Promise<void> {
+    const decodes = this.#spec.needs.includes('net.steps');
+    this.#attached.push(host);
+    await Promise.all([
+      host.agent.call('intercept', { node: host.id, decodes }),
+      this.#stepFaults?.armHost(host),
+      ...this.#outages.map((each) => beginOutage(new Hosts({ hosts: [host] }), each)),
+    ]).catch((error: unknown) => {
+      throw interceptionError(host, error);
+    });
+    if (this.#stepFaults !== undefined) this.#followReports(host, this.#stepFaults).catch(this.#onFailure);
+  }
+
+  /** The host must be attached. Its steps stay listed, because its successor will have them too. */
+  detach(host: LinkHost): void {
+    this.#attached.splice(this.#attached.indexOf(host), 1);
+  }
+
+  /** See `RunEvidence.undecodedLinks`. */
+  get undecoded(): Required<Link>[] {
+    return [...this.#undecoded.values()];
   }
 
   /** See `ClusterView.steps`. */
@@ -46,10 +88,7 @@ export class InterceptedLinks {
   faultsFor(cluster: RealStepParts['cluster']): Pick<Faults, 'steps' | 'proxy'> {
     const proxy = { fail: this.#failProxy.bind(this), heal: this.#healProxy.bind(this) };
     if (!this.#spec.needs.includes('net.steps')) return { proxy };
-    const onFailure = (error: unknown): void => {
-      if (!this.#isClosed) this.#spec.events.onFailure(error);
-    };
-    const hosts = this.#hosts;
+    const [hosts, onFailure] = [this.#hosts, this.#onFailure];
     const steps = new RealStepFaults({ hosts, cluster, seenSteps: () => this.#seenSteps(), onFailure });
     this.#stepFaults = steps;
     for (const host of hosts.all) this.#followReports(host, steps).catch(onFailure);
@@ -78,31 +117,42 @@ export class InterceptedLinks {
     this.#stepFaults?.close();
   }
 
+  readonly #onFailure = (error: unknown): void => {
+    if (!this.#isClosed) this.#spec.events.onFailure(error);
+  };
+
+  /** Several pods may have seen the same step of their caller. */
   #seenSteps(): ProtocolStep[] {
-    return this.#hosts.all.flatMap(({ id }) => this.#seen.get(id) ?? []);
+    return [...new Map([...this.#seen.values()].flat().map((step) => [JSON.stringify(step), step])).values()];
   }
 
   async #followReports(host: LinkHost, faults: RealStepFaults): Promise<void> {
-    for (let notedCount = 0; ; ) {
-      const { matches, steps, undecoded } = await host.agent.call('linkReport', undefined);
-      if (this.#isClosed) return;
-      this.#seen.set(host.id, steps);
-      for (const match of matches) faults.onMatch(host, match);
-      for (const flow of undecoded.slice(notedCount)) this.#spec.onNote?.(undecodedNote(host.id, flow));
-      notedCount = undecoded.length;
+    while (this.#attached.includes(host)) {
+      const report = await host.agent.call('linkReport', undefined);
+      if (report === null || this.#isClosed) return;
+      this.#seen.set(host, report.steps);
+      for (const match of report.matches) faults.onMatch(host, match);
+      for (const link of report.undecoded) this.#noteUndecoded(link);
     }
   }
 
+  #noteUndecoded(link: Required<Link>): void {
+    const key = JSON.stringify(link);
+    if (!this.#undecoded.has(key)) this.#spec.onNote?.(undecodedNote(link));
+    this.#undecoded.set(key, link);
+  }
+
   async #failProxy(links: readonly Link[], outage: ProxyOutage): Promise<Effect> {
-    const hosts = this.#hosts;
-    const counts = await hosts.inject(() =>
-      hosts.along(links, ({ agent }, flows) => agent.call('failProxy', { flows, outage })),
-    );
+    const counts = await this.#hosts.inject(() => {
+      this.#outages.push({ links, outage });
+      return beginOutage(this.#hosts, { links, outage });
+    });
     const count = (counts ?? []).reduce((sum, each) => sum + each, 0);
     return { count, evidence: { links: links.length, connectionsEnded: count } };
   }
 
   async #liftProxy(): Promise<void> {
+    this.#outages = [];
     const count = await this.#hosts.sum(({ agent }) => agent.call('healProxy', undefined));
     this.#acceptedCount += count;
   }
@@ -115,8 +165,21 @@ export class InterceptedLinks {
   }
 }
 
-function undecodedNote(node: NodeId, { peer, port }: Flow): string {
-  const link = peer === CLIENTS ? `the clients to ${node}` : `${node} to ${peer}`;
+function beginOutage(hosts: Hosts<LinkHost>, { links, outage }: Outage): Promise<number[]> {
+  return hosts.along(links, ({ agent }, flows) => agent.call('failProxy', { flows, outage }));
+}
+
+/** An agent that is lost or silent shows nothing about its machine, so its error stays as it is. */
+function interceptionError({ id }: LinkHost, error: unknown): unknown {
+  if (!(error instanceof FaultlineError) || ['agent-lost', 'agent-silent'].includes(error.code)) return error;
+  const message =
+    `the nemeses "step" and "proxy" cannot run on ${id}. They need the agent of this release, perl, iptables, ` +
+    `and a kernel with NFQUEUE, CONNMARK and the security table: ${error.message}`;
+  return new BadInputError('no-interception', message, error);
+}
+
+function undecodedNote({ from, to, port }: Link): string {
+  const link = `${from === CLIENTS ? 'the clients' : from} to ${to}`;
   return (
     `traffic from ${link} (port ${port}) is encrypted or of an unknown protocol; ` +
     'it passes unchanged, unless a fault names the step "data"'

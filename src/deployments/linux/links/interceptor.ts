@@ -2,16 +2,14 @@
  * Passes the TCP packets of a node through its agent. An agent follows the connections that its node opens to
  * other nodes, and those that clients open to it, so exactly one agent follows each connection. No packet is
  * redirected: without the agent, the kernel lets all of them pass.
+ *
+ * In a pod, the agent follows the connections that the pod accepts instead. The caller of a Service sees neither
+ * the node nor the port that it has reached.
  */
 import { CLIENTS } from '../../../core/cluster.ts';
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import {
-  PacketQueue,
-  packetQueueError,
-  type QueuedPacket,
-  SKIP_OWN_PACKETS,
-} from '../network/packet-queue.ts';
+import { PacketQueue, type QueuedPacket, SKIP_OWN_PACKETS } from '../network/packet-queue.ts';
 import { ACK, SYN } from '../network/packets.ts';
 import { type Direction, keyOf } from '../network/protocol.ts';
 import { type RuleOwner, RuleSet } from '../network/rule-set.ts';
@@ -38,6 +36,7 @@ export class Interceptor {
   /** By `poolKey`, the lost connections that no new one has replaced yet. */
   readonly #lostCounts = new Map<string, number>();
   #steps: StepInjector | undefined;
+  #started: Promise<void> | undefined;
   #sweeps: NodeJS.Timeout | undefined;
 
   readonly #host: ConnectionHost = {
@@ -73,14 +72,18 @@ export class Interceptor {
     return [...this.#connections.values()].filter(({ state }) => state === 'open');
   }
 
-  async start(node: NodeId, decodes: boolean): Promise<void> {
-    if (decodes) this.#steps = new StepInjector(node, () => this.openConnections);
-    try {
-      await this.#queue.open();
-      await this.#rules.replace({ in: this.#chainRules('in'), out: this.#chainRules('out') });
-    } catch (error) {
-      throw packetQueueError('step faults and proxy outages', error);
-    }
+  /** See `LinkCalls.intercept`. */
+  start(node: NodeId, decodes: boolean): Promise<void> {
+    this.heal();
+    if (this.#steps !== undefined) this.#steps.node = node;
+    else if (decodes) this.#steps = new StepInjector(node, () => this.openConnections);
+    this.#started ??= this.#queuePackets();
+    return this.#started;
+  }
+
+  async #queuePackets(): Promise<void> {
+    await this.#queue.open();
+    await this.#rules.replace({ in: this.#chainRules('in'), out: this.#chainRules('out') });
     this.#sweeps = setInterval(() => void this.#sweep(), SWEEP_INTERVAL_MS).unref();
   }
 
@@ -98,7 +101,7 @@ export class Interceptor {
 
   #chainRules(direction: Direction): string[] {
     const { action } = this.#queue;
-    const peers = Object.values(this.#traffic.peers).flat();
+    const peers = this.#traffic.isPod ? [] : Object.values(this.#traffic.peers).flat();
     const exempt = `-p tcp --syn -j CONNMARK --set-xmark ${NOT_FOLLOWED}`;
     // A queued packet skips the egress filter, which must see every SYN to an outside address.
     const ofSyns =
@@ -134,7 +137,7 @@ export class Interceptor {
   #onSyn(key: string, syn: QueuedPacket): void {
     const { direction, destination, sequence } = syn;
     const flow = { peer: this.#traffic.peerOf(syn.connection), direction, port: destination.port };
-    const isOwn = (direction === 'in') === (flow.peer === CLIENTS);
+    const isOwn = (direction === 'in') === (this.#traffic.isPod || flow.peer === CLIENTS);
     if (!isOwn || !this.#traffic.includes(flow, syn.connection, true)) return;
     // With another sequence number, the SYN is no retransmission: a new connection has reused the ports.
     if (this.#connections.get(key)?.caller.initialSequence !== sequence)

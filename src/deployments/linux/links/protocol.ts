@@ -1,5 +1,5 @@
 /** The calls with which the control process has an agent intercept the connections of its node. */
-import type { Capability } from '../../../core/cluster.ts';
+import type { Capability, Link } from '../../../core/cluster.ts';
 import type { ProtocolStep, StepFault, StepHit } from '../../../core/faults/protocol-step.ts';
 import type { ProxyOutage } from '../../../core/faults/proxy-outage.ts';
 import type { NodeId } from '../../../core/node.ts';
@@ -24,17 +24,20 @@ export interface StepDecision {
 
 export interface LinkReport {
   readonly matches: readonly StepMatch[];
-  /** The node's decoded steps so far, with handshakes. */
+  /** The steps that the agent has decoded so far, with handshakes. */
   readonly steps: readonly ProtocolStep[];
-  /** The flows on which the agent has seen traffic that it cannot decode. */
-  readonly undecoded: readonly Flow[];
+  /** The links on which the agent has seen traffic that it cannot decode. */
+  readonly undecoded: readonly Required<Link>[];
 }
 
 export interface LinkCalls {
-  /** Must precede the start of the node, because a connection is followed from its first packet. */
+  /**
+   * Must precede the start of the node, because a connection is followed from its first packet. A pod that
+   * passes to another node gets the call again, which ends its faults.
+   */
   intercept(setup: { readonly node: NodeId; readonly decodes: boolean }): null;
-  /** Responds at once to a match, and otherwise after a short wait. */
-  linkReport(): LinkReport;
+  /** Responds at once to a match, and otherwise after a short wait. Null if the agent's pod has ended. */
+  linkReport(): LinkReport | null;
   clearSteps(): null;
   armStep(armed: { readonly faultId: number; readonly fault: StepFault }): null;
   /** Returns what the fault did besides, or null if the fault did not affect the connection. */

@@ -4,12 +4,11 @@ import type { ProtocolStep, StepFault } from '../../../core/faults/protocol-step
 import type { NodeId } from '../../../core/node.ts';
 import { type FaultHits, healEffect, isSpent } from '../../../protocols/steps/armed-steps.ts';
 import type { AgentClient } from '../agent-client.ts';
-import type { Hosts, NetworkHost } from '../agent-net.ts';
-import type { NetworkCalls } from '../network/protocol.ts';
+import type { HostIdentity, Hosts } from '../agent-net.ts';
 import type { LinkCalls, StepDecision, StepMatch } from './protocol.ts';
 
-export interface LinkHost extends NetworkHost {
-  readonly agent: Pick<AgentClient<NetworkCalls & LinkCalls>, 'call'>;
+export interface LinkHost extends HostIdentity {
+  readonly agent: Pick<AgentClient<LinkCalls>, 'call'>;
 }
 
 export interface RealStepParts {
@@ -22,15 +21,18 @@ export interface RealStepParts {
 interface Armed extends FaultHits {
   /** The matches of one fault are decided in turn, so that several nodes cannot exceed its `times`. */
   decided: Promise<void>;
-  isLifted: boolean;
+  /** A fault stays `unsent` if a quiet period has withheld it. */
+  state: 'unsent' | 'sent' | 'lifted';
 }
 
 export class RealStepFaults implements StepFaults {
   readonly #parts: RealStepParts;
   readonly #armed = new Map<number, Armed>();
   /** The resumes and restarts that are not due yet. A heal performs them at once. */
-  readonly #pending = new Map<NodeJS.Timeout, () => unknown>();
+  readonly #pending = new Map<NodeJS.Timeout, () => Promise<unknown>>();
   readonly #restoring = new Set<Promise<unknown>>();
+  /** Resolves when the agents have got the latest lift, which must not end a fault that was armed after it. */
+  #disarmed: Promise<unknown> = Promise.resolve();
   #faultCount = 0;
   #isClosed = false;
 
@@ -41,27 +43,40 @@ export class RealStepFaults implements StepFaults {
   async arm(fault: StepFault): Promise<Effect> {
     const { hosts } = this.#parts;
     const faultId = this.#faultCount++;
-    this.#armed.set(faultId, { fault, hits: [], decided: Promise.resolve(), isLifted: false });
-    await hosts.inject(() =>
-      Promise.all(hosts.of(fault.nodes).map(({ agent }) => agent.call('armStep', { faultId, fault }))),
-    );
+    const armed: Armed = { fault, hits: [], decided: Promise.resolve(), state: 'unsent' };
+    this.#armed.set(faultId, armed);
+    await hosts.inject(async () => {
+      await this.#disarmed;
+      if (isLifted(armed)) return;
+      armed.state = 'sent';
+      // In pods, the steps of a node pass through the agents of its servers.
+      await Promise.all(hosts.all.map(({ agent }) => agent.call('armStep', { faultId, fault })));
+    });
     return { count: 0, evidence: {} };
   }
 
+  /** Gives a new host the faults that the others have. */
+  async armHost({ agent }: LinkHost): Promise<void> {
+    const sent = [...this.#armed].filter(([, { state }]) => state === 'sent');
+    await Promise.all(sent.map(([faultId, { fault }]) => agent.call('armStep', { faultId, fault })));
+  }
+
   async heal(): Promise<Effect> {
-    await this.lift();
-    const effect = healEffect([...this.#armed.values()], this.#parts.seenSteps());
+    const [all, lifted] = [[...this.#armed.values()], this.lift()];
     this.#armed.clear();
-    return effect;
+    await lifted;
+    return healEffect(all, this.#parts.seenSteps());
   }
 
   /** Ends the faults, and retains their hits for `heal`. */
   async lift(): Promise<void> {
     const all = [...this.#armed.values()];
-    for (const armed of all) armed.isLifted = true;
-    await Promise.all(all.map(({ decided }) => decided));
-    await Promise.all(this.#parts.hosts.all.map(({ agent }) => agent.call('disarmSteps', undefined)));
+    for (const armed of all) armed.state = 'lifted';
     for (const timer of this.#pending.keys()) this.#restore(timer);
+    this.#disarmed = Promise.all([this.#disarmed, ...all.map(({ decided }) => decided)]).then(() =>
+      Promise.all(this.#parts.hosts.all.map(({ agent }) => agent.call('disarmSteps', undefined))),
+    );
+    await this.#disarmed;
     await Promise.all(this.#restoring);
   }
 
@@ -73,11 +88,12 @@ export class RealStepFaults implements StepFaults {
   /** The match of a lifted fault needs no decision, because `disarmSteps` releases its message. */
   onMatch(host: LinkHost, match: StepMatch): void {
     const armed = this.#armed.get(match.faultId);
-    if (armed === undefined || armed.isLifted) return;
+    if (armed?.state !== 'sent') return;
     armed.decided = armed.decided.then(() => this.#decide(host, match, armed)).catch(this.#parts.onFailure);
   }
 
   async #decide({ agent }: LinkHost, { matchId, hit }: StepMatch, armed: Armed): Promise<void> {
+    if (isLifted(armed)) return;
     const { action, durationMs = 0 } = armed.fault;
     const { time, faults } = this.#parts.cluster;
     const atMs = time.nowNs() / 1e6;
@@ -87,11 +103,12 @@ export class RealStepFaults implements StepFaults {
     if (hasHitNode || outcome !== null) armed.hits.push({ ...hit, atMs, ...outcome });
     if (!hasHitNode || this.#isClosed) return;
     const timer = setTimeout(() => this.#restore(timer), durationMs);
-    this.#pending.set(timer, () =>
+    this.#pending.set(timer, async () =>
       action === 'pause'
         ? faults.process!.resume!([hit.node])
         : faults.process!.start([hit.node], { skipsExited: true }),
     );
+    if (isLifted(armed)) this.#restore(timer);
   }
 
   async #actOnNode(action: StepFault['action'], node: NodeId): Promise<StepDecision['verdict']> {
@@ -103,12 +120,15 @@ export class RealStepFaults implements StepFaults {
   }
 
   #restore(timer: NodeJS.Timeout): void {
-    const restored: Promise<unknown> = Promise.resolve()
-      .then(this.#pending.get(timer))
+    const restored: Promise<unknown> = this.#pending.get(timer)!()
       .catch(this.#parts.onFailure)
       .finally(() => this.#restoring.delete(restored));
     clearTimeout(timer);
     this.#pending.delete(timer);
     this.#restoring.add(restored);
   }
+}
+
+function isLifted({ state }: Armed): boolean {
+  return state === 'lifted';
 }

@@ -2,10 +2,11 @@
  * The agent's part of step faults. It holds a matching message until the control process has decided, because
  * only that process can count the hits of all nodes, and can pause or kill any kind of node.
  */
+import { CLIENTS, type Link } from '../../../core/cluster.ts';
 import { ANY_STEP, type StepFault, type StepHit } from '../../../core/faults/protocol-step.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { ArmedSteps, type FaultHits, keptBytes } from '../../../protocols/steps/armed-steps.ts';
-import { type StepEvent, StepWatcher } from '../../../protocols/steps/step-watcher.ts';
+import { type StepEvent, type StepOwner, StepWatcher } from '../../../protocols/steps/step-watcher.ts';
 import type { Flow } from '../network/protocol.ts';
 import type { End, InterceptedConnection } from './intercepted-connection.ts';
 import type { LinkReport, StepDecision, StepMatch } from './protocol.ts';
@@ -15,20 +16,23 @@ const REPORT_INTERVAL_MS = 100;
 
 export class StepInjector {
   readonly watcher: StepWatcher<End>;
+  /** The agent's own node. */
+  node: NodeId;
   readonly #armed = new ArmedSteps(() => this.watcher.allSteps);
   readonly #faultIds = new WeakMap<StepFault, number>();
   readonly #openConnections: () => InterceptedConnection[];
   readonly #undecided = new Map<number, { readonly armed: FaultHits; readonly event: StepEvent<End> }>();
   readonly #unreported: StepMatch[] = [];
   readonly #holds = new Map<End, NodeJS.Timeout>();
-  readonly #undecoded = new Map<NodeId, Flow>();
+  readonly #undecoded = new Map<NodeId, Required<Link>>();
   #matchCount = 0;
   #onMatch = (): void => {};
 
   constructor(node: NodeId, openConnections: () => InterceptedConnection[]) {
+    this.node = node;
     this.#openConnections = openConnections;
     this.watcher = new StepWatcher<End>(
-      ({ connection }) => ({ node, isFromClient: connection.flow.direction === 'in' }),
+      ({ connection }) => stepOwner(this.#link(connection.flow)),
       (event) => this.#onStep(event),
     );
   }
@@ -63,7 +67,8 @@ export class StepInjector {
     this.#undecided.delete(matchId);
     const { armed, event } = match;
     const { connection } = event.sender;
-    if (verdict !== 'inject' || connection.state !== 'open') {
+    // A kill has already happened, and may itself have ended the connection.
+    if (verdict !== 'inject' || (connection.state !== 'open' && armed.fault.action !== 'kill')) {
       if (verdict !== 'spent') armed.hits.pop();
       event.sender.release();
       return null;
@@ -77,7 +82,8 @@ export class StepInjector {
   #onStep(event: StepEvent<End>): void {
     const { sender, step } = event;
     const { flow } = sender.connection;
-    if (step.protocol === undefined && !this.#undecoded.has(flow.peer)) this.#undecoded.set(flow.peer, flow);
+    if (step.protocol === undefined && !this.#undecoded.has(flow.peer))
+      this.#undecoded.set(flow.peer, this.#link(flow));
     if (sender.isHeld) return;
     const armed = this.#armed.match(event, (fault) => isPossible(fault, event));
     if (armed === undefined) return;
@@ -106,7 +112,11 @@ export class StepInjector {
     else if (action === 'close') connection.end('close', data.subarray(0, at === 'reply' ? offset : 0));
     else if (action === 'pause' || (action === 'kill' && step.isFromClient && at === 'reply'))
       sender.release();
-    else connection.end('reset');
+    else connection.abort();
+  }
+
+  #link({ peer, direction, port = 0 }: Flow): Required<Link> {
+    return direction === 'in' ? { from: peer, to: this.node, port } : { from: this.node, to: peer, port };
   }
 
   #release(sender: End): void {
@@ -121,6 +131,10 @@ export class StepInjector {
       (each) => each !== connection && each.flow.peer === peer && each.flow.port === port,
     );
   }
+}
+
+function stepOwner({ from, to }: Link): StepOwner {
+  return { node: from === CLIENTS ? to : from, isFromClient: from === CLIENTS };
 }
 
 /** Traffic that cannot be decoded passes unchanged, unless a fault asks for it by name. */
