@@ -21,14 +21,16 @@ setsockopt $raw, $SOL_SOCKET, $_, $buffer for $SO_SNDBUF, $SO_SNDBUFFORCE;
 setsockopt $netlink, $SOL_SOCKET, $_, $buffer for $SO_RCVBUF, $SO_RCVBUFFORCE;
 setsockopt $netlink, $SOL_NETLINK, $NETLINK_NO_ENOBUFS, pack 'i', 1;
 binmode STDIN; binmode STDOUT; $| = 1;
-my ($both, $input) = ('', '');
+my ($both, $input, $datagram) = ('', '', '');
 vec($both, $_, 1) = 1 for 0, fileno $netlink;
 while (1) {
   select(my $ready = $both, undef, undef, undef) > 0 or next;
-  my ($output, $datagram) = ('', '');
-  $output .= pack 'N/a*', $datagram
-    while length $output < 1 << 18 and defined recv $netlink, $datagram, 1 << 17, $MSG_DONTWAIT;
-  print $output;
+  if (vec $ready, fileno $netlink, 1) {
+    my $output = '';
+    $output .= pack 'N/a*', $datagram
+      while length $output < 1 << 18 and defined recv $netlink, $datagram, 1 << 17, $MSG_DONTWAIT;
+    print $output;
+  }
   vec $ready, 0, 1 or next;
   sysread STDIN, $input, 1 << 20, length $input or exit;
   while (length $input >= 4 and length $input >= 4 + unpack 'N', $input) {
@@ -39,11 +41,16 @@ while (1) {
 }`;
 
 const LENGTH_BYTES = 4;
+/** A datagram must fit into the default send buffer of a netlink socket. */
+const BATCH_BYTES_MAX = 32 * 1024;
 
 export class SocketRelay {
   /** Resolves to the reason why the process ended. */
   readonly ended: Promise<string>;
   readonly #child: ChildProcessWithoutNullStreams;
+  /** The netlink messages of this turn. The kernel takes them in one datagram, with one system call. */
+  readonly #batch = Buffer.alloc(BATCH_BYTES_MAX);
+  #batchBytes = 0;
 
   constructor(onNetlink: (datagram: Buffer) => void) {
     const child = spawn('perl', ['-e', PROGRAM], { env: { PATH: process.env.PATH } });
@@ -56,11 +63,14 @@ export class SocketRelay {
     });
     child.stdout.on('data', (chunk: Buffer) => {
       rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-      while (rest.length >= LENGTH_BYTES && rest.length >= LENGTH_BYTES + rest.readUInt32BE()) {
-        const end = LENGTH_BYTES + rest.readUInt32BE();
-        onNetlink(rest.subarray(LENGTH_BYTES, end));
-        rest = rest.subarray(end);
+      let at = 0;
+      while (at + LENGTH_BYTES <= rest.length) {
+        const end = at + LENGTH_BYTES + rest.readUInt32BE(at);
+        if (end > rest.length) break;
+        onNetlink(rest.subarray(at + LENGTH_BYTES, end));
+        at = end;
       }
+      rest = rest.subarray(at);
     });
     this.ended = new Promise((resolve) => {
       child.once('error', ({ code, message }: NodeJS.ErrnoException) =>
@@ -70,30 +80,39 @@ export class SocketRelay {
     });
   }
 
+  /** The message's length must be a multiple of 4. */
   sendNetlink(message: Buffer): void {
-    this.#send('n', message);
+    if (this.#batchBytes + message.length > BATCH_BYTES_MAX) this.#flush();
+    if (this.#batchBytes === 0) process.nextTick(() => this.#flush());
+    this.#batch.set(message, this.#batchBytes);
+    this.#batchBytes += message.length;
   }
 
   /** Sends an IPv4 packet, with its header. */
   sendRaw(packet: Buffer): void {
+    this.#flush();
     this.#send('r', packet);
   }
 
   /** Resolves when everything has been sent. */
   async close(): Promise<void> {
+    this.#flush();
     this.#child.stdin.end();
     await this.ended;
+  }
+
+  #flush(): void {
+    if (this.#batchBytes > 0) this.#send('n', this.#batch.subarray(0, this.#batchBytes));
+    this.#batchBytes = 0;
   }
 
   #send(kind: 'n' | 'r', data: Buffer): void {
     const { stdin } = this.#child;
     if (!stdin.writable) return;
-    const header = Buffer.from(`....${kind}`);
-    header.writeUInt32BE(1 + data.length);
-    if (!stdin.writableCorked) {
-      stdin.cork();
-      process.nextTick(() => stdin.uncork());
-    }
-    stdin.write(Buffer.concat([header, data]));
+    const frame = Buffer.allocUnsafe(LENGTH_BYTES + 1 + data.length);
+    frame.writeUInt32BE(1 + data.length);
+    frame[LENGTH_BYTES] = kind.charCodeAt(0);
+    frame.set(data, LENGTH_BYTES + 1);
+    stdin.write(frame);
   }
 }
