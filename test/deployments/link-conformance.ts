@@ -20,6 +20,7 @@ function socketOn(probes: ProbeCluster, node: string, id: number) {
   const seen = () => probes.ask(node, 'seen', id);
   const once = (holds) => until(async () => holds(await seen()), 5).then(seen);
   return {
+    id,
     seen,
     call: (...call: string[]) => probes.ask(node, 'call', id, ...call),
     write: (text: string) => probes.ask(node, 'call', id, 'write', text),
@@ -40,6 +41,14 @@ async function request(probes: ProbeCluster, text = INCR, from = 'n1') {
   await ends.caller.write(text);
   await ends.server.received(text.length);
   return ends;
+}
+
+/** No timeout of a test can end a blocked process, so this wait has a limit of its own. */
+function blockUntil(holds: () => boolean): void {
+  for (let leases = 0; !holds(); leases++) {
+    expect(leases).toBeLessThan(20);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LEASE_MS);
+  }
 }
 
 /** What both programs see as each end in turn half-closes, resets, and sends more than its peer reads. */
@@ -89,6 +98,13 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       faults.steps.arm({ action: 'reset', nodes: ['n1'], step: 'INCR', at: 'reply', ...fault });
     const hitCounts = async () => (await faults.steps.heal()).evidence.byFault.map(({ count }) => count);
     const untilState = (state: string) => until(() => probes.cluster.view.nodes[0].state === state);
+    const untilServing = () =>
+      until(() =>
+        probes.ask('n1', 'seen', 0).then(
+          () => true,
+          () => false,
+        ),
+      );
     beforeAll(async () => {
       const needs = ['net.steps', 'net.proxy', 'net.shape', 'process.kill', 'process.pause'] as const;
       probes = await ProbeCluster.start(deployment, needs);
@@ -163,6 +179,7 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       await arm({ action: 'cut', step: '*' });
       const { echoMs } = await probes.open('n1', 'n3');
       await until(() => probes.notes.some((note) => note.includes(`n1 to n3 (port ${PORT}) is encrypted`)));
+      expect(probes.cluster.undecodedLinks).toContainEqual({ from: 'n1', to: 'n3', port: PORT });
       expect(probes.cluster.view.steps.map(({ name }) => name)).not.toContain('data');
       await arm({ step: 'data' });
       expect(await echoMs()).toBe('ECONNRESET');
@@ -190,6 +207,14 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect((await caller.ended()).events).toEqual([event]);
       expect(await server.seen()).toBe(null);
       await request(probes);
+    });
+
+    test('a heal does not end the faults that are requested while it is in flight', async () => {
+      const { caller, server } = await request(probes);
+      await Promise.all([probes.cluster.heal(), faults.process.pause(['n3']), arm({})]);
+      expect(probes.cluster.view.nodes[2].state).toBe('paused');
+      await server.write(':1\r\n');
+      expect((await caller.ended()).events).toEqual(['ECONNRESET']);
     });
 
     if (!EXHAUSTIVE) return;
@@ -228,12 +253,20 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect(await hitCounts()).toEqual([1]);
       await untilState('up');
       expect(probes.cluster.exits).toEqual([]);
-      await until(() =>
-        probes.ask('n1', 'seen', 0).then(
-          () => true,
-          () => false,
-        ),
-      );
+      await untilServing();
+    });
+
+    test('a kill loses its request, although the kernel resets a connection with unread data', async () => {
+      const { caller, server } = await request(probes, GET);
+      await caller.call('pause');
+      await server.write(`$${FLOOD_BYTES}\r\n`);
+      for (let i = 0; i < 10; i++) await server.fill(20_000);
+      await arm({ action: 'kill', at: 'request', durationMs: FOREVER_MS });
+      // The node may die before it has responded.
+      await caller.write(INCR).catch(() => {});
+      expect(await server.ended()).toMatchObject({ text: GET });
+      expect(await hitCounts()).toEqual([1]);
+      await untilServing();
     });
 
     // This test is the last, because an expired lease also resumes paused nodes, at a time of its own.
@@ -242,7 +275,12 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       await arm({ action: 'hold', durationMs: FOREVER_MS });
       await faults.proxy.fail([{ from: 'n3', to: 'n2' }], { mode: 'silent' });
       await server.write(':1\r\n');
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LEASE_MS * 2);
+      // A starved agent counts its lease more slowly than the clock, and one renewal would keep the faults.
+      blockUntil(() => probes.askBlocking('n1', 'seen', caller.id).bytes > 0);
+      blockUntil(() => {
+        const id = probes.askBlocking('n3', 'dial', probes.hosts.n2, MANUAL_PORT);
+        return probes.askBlocking('n2', 'seen', id) !== null;
+      });
       expect((await caller.received(4)).events).toEqual([]);
       await request(probes, INCR, 'n3');
     });

@@ -1,13 +1,13 @@
 /** Intercepted links in containers, under the other network faults, and in a user's runs. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import compose from '../../src/deployments/compose.ts';
 import docker from '../../src/deployments/docker.ts';
 import netns from '../../src/deployments/netns.ts';
 import { COMMAND, User } from '../cli/user.ts';
-import { CAN_RUN, historyText, RUN_MS_MAX } from '../compose/compose-user.ts';
+import { CAN_RUN, historyText, RUN_MS_MAX, start } from '../compose/compose-user.ts';
 import { titled } from '../titled.ts';
 import { until } from './echo-cluster.ts';
 import { linkConformance } from './link-conformance.ts';
@@ -51,6 +51,36 @@ for (const deployment of [netns, docker]) {
 }
 
 const { available, reason } = await netns.available();
+
+describe.runIf(available)(titled('on a kernel without the security table', reason), () => {
+  async function runWithoutTable(words: string) {
+    const user = new User(FILES);
+    user.write(
+      'bin/iptables-restore',
+      `#!/bin/sh\nsed 's/^\\*security/*absent/' | PATH='${process.env.PATH}' iptables-restore "$@"\n`,
+    );
+    chmodSync(`${user.dir}/bin/iptables-restore`, 0o755);
+    return {
+      user,
+      ...(await start(user, `${words} --on netns`, { PATH: `${user.dir}/bin:${process.env.PATH}` })),
+    };
+  }
+
+  test.each([RUN, 'soak ./target.mjs'])('"%s" rejects a nemesis that the user has named', async (words) => {
+    const { exitCode, stderr } = await runWithoutTable(`${words} --nemesis step`);
+    expect(exitCode, stderr).toBe(254);
+    expect(stderr).toMatch(/"step" and "proxy" cannot run on .* the security table: "iptables-restore/);
+  });
+
+  test('a soak runs all of its seeds, and names the recipes that it leaves out', async () => {
+    const { user, stdout, stderr } = await runWithoutTable(
+      'soak ./target.mjs --seeds 2 -t 3 --recovery 1 --keep-going',
+    );
+    expect(stderr.match(/the soak continues without some faults/g), stdout + stderr).toHaveLength(1);
+    expect(stdout).toMatch(/left out on this deployment: .*failed-steps.*\(no net.steps\)/);
+    expect(user.runs()).toHaveLength(2);
+  });
+});
 
 describe.runIf(available)(titled('after SIGKILL of the control process', reason), () => {
   const rules = (pid: number | string): string[] =>

@@ -1,4 +1,5 @@
 /** Three nodes of test/fixtures/network on any real deployment, and connections between them. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { get } from 'node:http';
 import { connect } from 'node:net';
@@ -49,9 +50,18 @@ export class ProbeCluster {
 
   /** Resolves to the command's result, or to the code of its error. Leaves no connection open. */
   async ask(node: NodeId, ...command: unknown[]) {
-    const path = `/${encodeURIComponent(JSON.stringify(command))}`;
+    const path = commandPath(command);
     const request = get({ host: this.hosts[node], port: CONTROL_PORT, path, agent: false });
     return json((await once(request, 'response'))[0]);
+  }
+
+  /** As `ask`, but this process does nothing else meanwhile, and so renews no lease. */
+  askBlocking(node: NodeId, ...command: unknown[]) {
+    const url = `http://${this.hosts[node]}:${CONTROL_PORT}${commandPath(command)}`;
+    const program = 'http.get(process.argv[1], (response) => response.pipe(process.stdout))';
+    return JSON.parse(
+      execFileSync(process.execPath, ['-e', program, url], { encoding: 'utf8', timeout: 60_000 }),
+    );
   }
 
   /** A connection that one node has opened to another. */
@@ -88,6 +98,10 @@ export class ProbeCluster {
       close: () => socket.destroy(),
     };
   }
+}
+
+function commandPath(command: readonly unknown[]): string {
+  return `/${encodeURIComponent(JSON.stringify(command))}`;
 }
 
 /** Waits for at least `count` events. */

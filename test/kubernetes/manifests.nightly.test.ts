@@ -150,6 +150,24 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
     expect(user.read('runs', 'latest', 'history.jsonl')).not.toContain('"node":');
   });
 
+  it('step faults and proxy outages hit connections through Services, also those of new pods', async () => {
+    const faults = [
+      'at: 1, for: 3, fault: cut-step, on: api, step: GET',
+      'at: 5, for: 4, fault: reset-step, on: api, phase: recovery',
+      'at: 6, for: 1, fault: proxy, on: store, mode: reset, port: 9000',
+      'at: 10, for: 1, fault: pod-delete, on: api',
+      'at: 14, for: 6, fault: close-step, on: api, step: POST',
+      'at: 21, for: 3, fault: kill-step, on: api, step: GET, message: request',
+    ];
+    const user = userOf(SHOP, faults, (text) => unchecked(text).replace('DRAIN_TIME', 0));
+    const output = await run(user, 'target.yaml --schedule faults.yaml --rate 10 -t 25 --no-report', 0);
+    expect(output).toMatch(/^proxy +1 fault took effect/m);
+    expect(output).toMatch(/^step +4 faults took effect/m);
+    const history = user.read('runs', 'latest', 'history.jsonl');
+    expect(history).toMatch(/"repliesCut":\d+,"firstHit":{"node":"api-\d".*?"isFromClient":false/);
+    expect(history).toMatch(/"error":.*\b500\b/);
+  });
+
   it('runs test commands after a Job, spares their pod, and collects assertions', async () => {
     const assertion = { message: 'Redis remembers', assert_type: 'always', must_hit: true, hit: true };
     const report = `echo '${JSON.stringify({ antithesis_assert: { ...assertion, condition: false } })}'`;

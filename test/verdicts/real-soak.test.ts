@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { soakInput } from '../../src/cli/options/bug-hints.ts';
 import { Options } from '../../src/cli/options/option.ts';
+import { FaultlineError } from '../../src/core/errors.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { recheck } from '../../src/engine/recheck.ts';
 import { realDeployment, unmetNeeds } from '../../src/engine/search/real-deployment.ts';
@@ -62,7 +63,8 @@ async function oneSeed(input, alter?, firstSeed = 0) {
   // Outside a repository, storing a run does not start git.
   const cwd = process.cwd();
   process.chdir(runsDir);
-  const request = { input: { ...RAFT, ...input }, open: 'sampled', firstSeed, seeds: 1 };
+  const given = Object.entries({ ...RAFT, ...input }).filter(([, value]) => value !== undefined);
+  const request = { input: Object.fromEntries(given), open: 'sampled', firstSeed, seeds: 1 };
   onTestFinished(() => rmSync(runsDir, { recursive: true, force: true }));
   const context = { ...quietContext(), catalog: posingCatalog(alter) };
   return soak({ ...request, recording: { runsDir, report: false } }, context).finally(() =>
@@ -102,6 +104,29 @@ describe('recipes', () => {
   it('a capability alone adds its recipes', () => {
     expect(chosen({ capabilities: [] })).not.toContain('racing-steps');
     expect(chosen({ capabilities: ['net.steps'] })).toContain('racing-steps');
+  });
+
+  it('no seed uses a capability that the machines have turned out to lack', async () => {
+    const input = { target: 'etcd', on: 'docker' };
+    const real = await realDeployment(input, catalog);
+    const search = new Search(input, (await catalog.target('etcd')).plugin, 0, Infinity, real);
+    search.leaveOut(['net.steps', 'net.reset']);
+    for (let seed = 0; seed < 30; seed++)
+      expect((await scenarioOf(search.next(seed), catalog)).nemeses.join()).not.toMatch(/step|reset/);
+    expect(search.summary.omitted).toContainEqual({ name: 'racing-steps', needs: ['net.steps'] });
+  });
+
+  it.each([
+    [undefined, 2],
+    [['kill'], 1],
+  ])('with the nemeses %j, a seed whose machine lacks NFQUEUE gets %i starts', async (nemeses, expected) => {
+    let startCount = 0;
+    const fail = (cluster) => {
+      startCount++;
+      cluster.ready = () => Promise.reject(new FaultlineError('no-packet-queue', 'no NFQUEUE'));
+    };
+    await expect(oneSeed({ nemeses }, fail)).rejects.toThrow('no NFQUEUE');
+    expect(startCount).toBe(expected);
   });
 
   it('a recipe that takes long gets few seeds, and none if it would overrun the budget', () => {
