@@ -19,7 +19,9 @@ const FILES = {
     summary: 'accepts connections',
     nodeCount: 1,
     ports: [${PORT}],
-    command: ({ host }) => ({ run: ['node', '-e', 'http.createServer().listen(${PORT}, process.argv[1])', host] }),
+    command: ({ host }) => ({
+      run: ['node', '-e', 'http.createServer().listen(${PORT}, process.argv[1])', host],
+    }),
     clients: { register: () => ({ invoke: async ({ value }) => ({ type: 'ok', value }) }) },
   };`,
   'faults.yaml': '- { at: 0, for: 200, fault: proxy, from: clients, to: n1, mode: close }',
@@ -30,7 +32,7 @@ const output = (program: string, ...args: string[]): string =>
 const outputIn = (pid: number, script: string): string =>
   output('nsenter', '-t', `${pid}`, '-n', 'bash', '-ec', script);
 
-/** The engine has rules for each bridge, for as long as that exists. A rule that outlives its bridge counts. */
+/** The engine has rules for each of its bridges. A rule that outlives its bridge counts. */
 function hostRules(): string[] {
   const isOfBridge = (rule: string) => existsSync(`/sys/class/net/${/ -[io] (\S+)/.exec(rule)?.[1]}/bridge`);
   return output('iptables-save')
@@ -65,7 +67,8 @@ test.runIf(CAN_RUN).each([
     outputIn(node, `ip link add probe type veth peer name probe netns ${client}`);
     outputIn(node, `ip address add ${SERVER}/30 dev probe; ip link set probe up`);
     outputIn(client, `ip address add ${CLIENT}/30 dev probe; ip link set probe up`);
-    const program = `net.createServer((socket) => socket.end('served')).listen(${PORT}, '${SERVER}', console.log)`;
+    const program = `net.createServer((socket) => socket.end('served'))
+      .listen(${PORT}, '${SERVER}', console.log)`;
     const server = await startProcess('nsenter', '-t', `${node}`, '-n', process.execPath, '-e', program);
     const reply = () => outputIn(client, `timeout 60 bash -c 'cat </dev/tcp/${SERVER}/${PORT}'`);
     const queues = () => readFileSync(`/proc/${server}/net/netfilter/nfnetlink_queue`, 'utf8');

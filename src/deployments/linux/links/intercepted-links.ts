@@ -173,8 +173,8 @@ function beginOutage(hosts: Hosts<LinkHost>, { links, outage }: Outage): Promise
 function interceptionError({ id }: LinkHost, error: unknown): unknown {
   if (!(error instanceof FaultlineError) || ['agent-lost', 'agent-silent'].includes(error.code)) return error;
   const message =
-    `the nemeses "step" and "proxy" cannot run on ${id}. They need the agent of this release, perl, iptables, ` +
-    `and a kernel with NFQUEUE, CONNMARK and the security table: ${error.message}`;
+    `the nemeses "step" and "proxy" cannot run on ${id}. They need the agent of this release, perl, ` +
+    `iptables, and a kernel with NFQUEUE, CONNMARK and the security table: ${error.message}`;
   return new BadInputError('no-interception', message, error);
 }
 

@@ -3,8 +3,8 @@
  * other nodes, and those that clients open to it, so exactly one agent follows each connection. No packet is
  * redirected: without the agent, the kernel lets all of them pass.
  *
- * In a pod, the agent follows the connections that the pod accepts instead. The caller of a Service sees neither
- * the node nor the port that it has reached.
+ * In a pod, the agent follows the connections that the pod accepts instead. The caller of a Service sees
+ * neither the node nor the port that it has reached.
  */
 import { CLIENTS } from '../../../core/cluster.ts';
 import { assert } from '../../../core/errors.ts';

@@ -31,7 +31,7 @@ export class RealStepFaults implements StepFaults {
   /** The resumes and restarts that are not due yet. A heal performs them at once. */
   readonly #pending = new Map<NodeJS.Timeout, () => Promise<unknown>>();
   readonly #restoring = new Set<Promise<unknown>>();
-  /** Resolves when the agents have got the latest lift, which must not end a fault that was armed after it. */
+  /** Resolves when the agents have got the latest lift, which must not end a later fault. */
   #disarmed: Promise<unknown> = Promise.resolve();
   #faultCount = 0;
   #isClosed = false;

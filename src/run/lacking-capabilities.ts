@@ -1,7 +1,7 @@
 /** A deployment declares its capabilities, but only a start shows whether the nodes' machines have them. */
 import type { Capability } from '../core/cluster.ts';
 import { FaultlineError } from '../core/errors.ts';
-import { LINK_CAPABILITIES } from './linux/links/protocol.ts';
+import { LINK_CAPABILITIES } from '../deployments/linux/links/protocol.ts';
 
 const BY_ERROR_CODE: ReadonlyMap<string, readonly Capability[]> = new Map([
   ['no-interception', LINK_CAPABILITIES],
