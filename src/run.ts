@@ -144,6 +144,8 @@ export interface RunRequest extends LearningReports {
   readonly watch?: FunctionWatch | undefined;
   /** A command may run on a node (see `Inspection.commands`); simulated runs only. */
   readonly needsCommands?: boolean | undefined;
+  /** Real servers: when to retain `Cluster.traffic`. `always` intercepts links even if no fault needs that. */
+  readonly recordsTraffic?: 'always' | 'if-intercepted';
   /** Called once, before the nodes are ready. */
   onCluster?(cluster: Cluster): void;
   /** Called once when the workload starts. */
@@ -510,6 +512,14 @@ async function startCluster(
   onWarning = (text: string): void => request.onNote?.(text),
 ): Promise<Cluster> {
   const { scenario, recorder } = request;
+  const recordsTraffic =
+    request.recordsTraffic !== undefined &&
+    !parts.deployment.deterministic &&
+    traitsOf(parts.target.plugin).isExternal;
+  const needs = new Set(usedCapabilities(parts));
+  // A recording needs the same privileges and packet rules as a proxy outage.
+  if (recordsTraffic && request.recordsTraffic === 'always' && parts.capabilities.includes('net.proxy'))
+    needs.add('net.proxy');
   return parts.deployment.start({
     target: parts.target.plugin,
     targetPath: parts.target.file,
@@ -548,7 +558,8 @@ async function startCluster(
     onAction: request.onAction,
     watch: request.watch,
     needsCommands: request.needsCommands,
-    needs: usedCapabilities(parts),
+    needs: [...needs],
+    recordsTraffic,
     installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,
     selectedNodes: parts.eligibleNodes ?? undefined,

@@ -19,6 +19,7 @@ import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { NodeFacts } from './node-facts.ts';
 import type { Time } from './time.ts';
+import type { RecordedTraffic } from './traffic.ts';
 import type { Checker } from './verdict/checker.ts';
 import type { EgressEvidence } from './verdict/egress.ts';
 import type { CheckResult, TimeSpan } from './verdict/verdict.ts';
@@ -481,6 +482,8 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
+  /** After `close`: the traffic of a real cluster, if that was recorded. */
+  traffic?(): RecordedTraffic | undefined;
   /** What each server has been seen to do. A real cluster looks during `health`. */
   nodeFacts?(): readonly NodeFacts[] | undefined;
   /** The calls with which simulated servers have changed their files under load. */

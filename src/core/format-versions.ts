@@ -11,6 +11,7 @@ export const FORMAT_VERSIONS = {
   result: 1,
   reproduction: 1,
   explanation: 1,
+  calls: 1,
   trials: 1,
   running: 2,
   /** Covers every file of a suite directory. */

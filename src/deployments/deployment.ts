@@ -77,6 +77,8 @@ export interface ClusterSpec {
   readonly needsCommands?: boolean | undefined;
   /** Receives each send and receipt, if the deployment routes the messages itself. */
   readonly onMessage?: ((event: MessageEvent) => void) | undefined;
+  /** Real runs: if the links are intercepted, the cluster retains their traffic. */
+  readonly recordsTraffic?: boolean | undefined;
   /** The faults that will be injected. A deployment prepares only for these. */
   readonly needs: readonly Capability[];
   /** For an upgrade of a program on `Env`: the directory of the faultline that its nodes start from. */

@@ -6,14 +6,17 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { resourcesYaml } from '../catalog/resources-yaml.ts';
+import type { Cluster } from '../core/cluster.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Plan } from '../core/plan.ts';
 import { type RecoveryPeriod, type Scenario, withWholeRecovery } from '../core/scenario.ts';
+import type { RecordedTraffic } from '../core/traffic.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import { assemble } from '../run/assemble.ts';
 import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 import { lackingCapabilities } from '../run/lacking-capabilities.ts';
+import { maskOf } from '../run/mask.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { run } from '../run.ts';
 import { FILES, latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
@@ -50,6 +53,8 @@ export interface RecordingRequest extends Recording {
   /** See `RunRequest`. Only for a real run. */
   readonly longerRecoveries?: readonly RecoveryPeriod[];
   readonly warnsOfSchedule?: boolean;
+  /** A real run intercepts its links to record their calls, even if none of its faults needs that. */
+  readonly recordsCalls?: boolean;
 }
 
 type RecordedSeed = RecordedRun & {
@@ -113,11 +118,16 @@ async function record(
   const request = { scenario: given.scenario, catalog, signal, recordTrace: verify, ...(plan && { plan }) };
   const startMs = performance.now();
   let excused: SlowRecovery | undefined;
+  let cluster: Cluster | undefined;
   const outcome = await run({
     ...request,
     inherited,
     recorder,
     longerRecoveries,
+    recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
+    onCluster(started) {
+      cluster = started;
+    },
     onExtend(soFar) {
       const { recoveryS } = soFar.scenario;
       observer.note(`faultline: the system has not recovered within ${recoveryS} s, so the run continues`);
@@ -155,6 +165,11 @@ async function record(
   const result = await resultOf({ scenario, outcome, startedAt, wallMs, replayed });
   const isStored = hasPlan && store(() => writer.result(result));
   const hasFailed = outcome.valid === false;
+  const traffic = hasFailed && isStored ? cluster?.traffic?.() : undefined;
+  if (traffic !== undefined) {
+    tracker.phase('decoding the recorded calls');
+    await storeCalls(traffic, writer, context);
+  }
   const seed = {
     ...(excused && !hasFailed && { slowestRecovery: excused }),
     ...seedResultOf(scenario, outcome, replayed, given),
@@ -171,6 +186,23 @@ async function record(
     // No reason to withhold the verdict: `faultline report` can render it later.
     observer.note(`faultline: the report could not be rendered: ${messageOf(thrown)}`);
     return { ...recorded, report: null };
+  }
+}
+
+/** The verdict stands without the calls. Their analysis is loaded on first use. */
+async function storeCalls(traffic: RecordedTraffic, writer: RunWriter, context: Context): Promise<void> {
+  try {
+    const { witnessCalls } = await import('./explain/traffic-cause.ts');
+    const { scenario, history, logs, result } = readRun(writer.dir);
+    const { target, workload, nodes } = await assemble(scenario, context.catalog);
+    const witnesses = witnessCalls(
+      { ...result!, history, logs, nodes },
+      traffic,
+      maskOf(target.plugin, workload.name),
+    );
+    if (witnesses.length > 0) writer.file(FILES.calls, storedText('calls', { witnesses }));
+  } catch (thrown) {
+    context.observer.note(`faultline: the recorded calls could not be stored: ${messageOf(thrown)}`);
   }
 }
 

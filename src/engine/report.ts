@@ -11,6 +11,7 @@ import { guarded } from '../store/file-errors.ts';
 import { checkOutput, outputError } from '../store/output-file.ts';
 import { displayPath } from '../text/format.ts';
 import type { ReportInput } from '../views/report.ts';
+import { preliminaryCause } from './explain/anomaly-cause.ts';
 import { recordedMessages } from './recorded-messages.ts';
 
 const REPORT = 'html';
@@ -67,6 +68,9 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
     input.explained ??
     (input.dir === undefined || input.cause === undefined ? null : readExplainedRun(input.dir));
   const isFailedRun = input.result.valid === false && input.source === undefined;
+  const cause =
+    input.cause ??
+    (isFailedRun && input.dir !== undefined ? preliminaryCause({ ...input, dir: input.dir }) : undefined);
   // A relative path keeps the suggested commands valid when the project moves.
   const dir = input.dir === undefined ? {} : { dir: displayPath(input.dir) };
   return {
@@ -75,6 +79,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
       ...input,
       ...dir,
       ...(isFailedRun && { conclusion: conclusionOfRun(input) }),
+      ...(cause && { cause }),
       ...(messages && { messages }),
       ...(explained && { explained }),
     }),

@@ -34,6 +34,7 @@ export const FILES = {
   trials: 'trials.jsonl',
   explanation: 'explanation.json',
   explainedRun: 'explained-run.json',
+  calls: 'calls.json',
   messages: 'messages.jsonl',
   logs: 'logs',
 } as const;

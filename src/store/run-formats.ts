@@ -22,6 +22,7 @@ import { finiteNumber, inRange, integerFrom, text } from '../core/schema.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { KEY_DISTRIBUTIONS } from '../core/workload.ts';
 import type { Cause, ExplainedRun } from '../views/report.ts';
+import type { WitnessCalls } from '../views/steps.ts';
 import type { StoredFormat } from './stored-json.ts';
 
 const string = v.string();
@@ -367,6 +368,7 @@ const runSteps = v.object({
   ),
   addresses: v.array(v.object({ node: string, address: string })),
   omitted: number,
+  limits: v.optional(strings),
 });
 
 const explanation = v.object({
@@ -416,6 +418,22 @@ export const SCENARIO_FORMAT: StoredFormat<Scenario> = {
   schema: scenario,
   code,
   build: buildScenario,
+};
+
+export const CALLS_FORMAT: StoredFormat<readonly WitnessCalls[]> = {
+  format: 'calls',
+  schema: v.object({
+    witnesses: v.array(
+      v.object({
+        anomaly: string,
+        steps: runSteps,
+        conclusion: v.optional(strings),
+        diagnosis: explanation.entries.diagnosis,
+      }),
+    ),
+  }),
+  code,
+  build: ({ witnesses }) => witnesses as WitnessCalls[],
 };
 
 export const PLAN_FORMAT: StoredFormat<Plan> = {

@@ -11,13 +11,20 @@ import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Cause } from '../views/report.ts';
+import type { WitnessCalls } from '../views/steps.ts';
 import { containedPath } from './contained-file.ts';
 import { fileError, isMissing } from './file-errors.ts';
 import { fileLines } from './file-lines.ts';
 import { readTornHistoryFile } from './history-file.ts';
 import { parseLog } from './log-line.ts';
 import { FILES, RUNS_DIR } from './run-directory.ts';
-import { EXPLANATION_FORMAT, PLAN_FORMAT, RESULT_FORMAT, SCENARIO_FORMAT } from './run-formats.ts';
+import {
+  CALLS_FORMAT,
+  EXPLANATION_FORMAT,
+  PLAN_FORMAT,
+  RESULT_FORMAT,
+  SCENARIO_FORMAT,
+} from './run-formats.ts';
 import { findRun } from './run-list.ts';
 import { readStored } from './stored-json.ts';
 
@@ -79,6 +86,11 @@ export function readPlan(dir: string): Plan | null {
     if (!(thrown instanceof BadInputError) || thrown.code !== PLAN_FORMAT.code) throw thrown;
     throw new BadInputError(thrown.code, `${thrown.message}; without it, the history is replayed`, thrown);
   }
+}
+
+/** The calls around the witness of the anomaly with this message, if the run has recorded them. */
+export function readWitnessCalls(dir: string, message: string): WitnessCalls | undefined {
+  return readStored(dir, FILES.calls, CALLS_FORMAT)?.find(({ anomaly }) => anomaly === message);
 }
 
 function readHistory(path: string) {

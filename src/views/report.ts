@@ -15,7 +15,7 @@ export interface ReportInput {
   readonly dir?: string;
   /** Set if the history was read from a file; the scenario is then a placeholder. */
   readonly source?: HistorySource;
-  /** Set if `explain` has been run. */
+  /** Set if `explain` has been run, or if a real run has recorded its calls. */
   readonly cause?: Cause;
   /** The run that `cause` describes, if that is not this one. */
   readonly explained?: ExplainedRun;
@@ -33,7 +33,7 @@ export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
 export interface Cause {
   /** What happened, in at most three sentences. Missing in runs of older releases. */
   readonly conclusion?: readonly string[];
-  /** For a simulated service: the stage at which the failure began, and how that stage went wrong. */
+  /** For a service: the stage at which the failure began, and how that stage went wrong. */
   readonly diagnosis?: { readonly stage: string; readonly defect: string };
   /** The cause in the run before shrinking, if the shrunk run does not show that cause. */
   readonly originalConclusion?: readonly string[];
@@ -41,6 +41,8 @@ export interface Cause {
   readonly simulatedRun?: string;
   /** For a real run: the conclusion of that simulated run. */
   readonly simulatedConclusion?: readonly string[];
+  /** The run itself has recorded this cause, and `explain` has not been run. */
+  readonly isPreliminary?: true;
   /** The size of the shrunk run. */
   readonly summary: string;
   /** Null if no assertion or invariant was violated, and no node crashed. */
@@ -58,7 +60,7 @@ export interface Cause {
   readonly anomaly?: string;
   /** See `Anomaly.advice`. */
   readonly advice?: readonly string[];
-  /** What the programs did in the shrunk run; only for servers, which run on the simulated kernel. */
+  /** What the programs did in the shrunk run, or the calls that a real run has recorded. */
   readonly steps?: RunSteps;
   /** The nearest passing run; null if none was found, omitted if none was searched for. */
   readonly twin?: PassingRunDiagram | null;

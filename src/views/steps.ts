@@ -1,4 +1,4 @@
-/** A simulated run of programs as a list of steps, in the programs' own terms. */
+/** A run of programs as a list of steps, in the programs' own terms. */
 
 export interface RunSteps {
   /** In the order in which they happened. */
@@ -9,6 +9,18 @@ export interface RunSteps {
   readonly addresses: readonly { readonly node: string; readonly address: string }[];
   /** How many steps were not stored. */
   readonly omitted: number;
+  /** Only for a real run: sentences that say what its recording cannot show. */
+  readonly limits?: readonly string[];
+}
+
+/** What a failing real run keeps of its recorded calls, for one anomaly. */
+export interface WitnessCalls {
+  /** The message of the anomaly. */
+  readonly anomaly: string;
+  readonly steps: RunSteps;
+  /** Both are omitted if the calls show nothing. */
+  readonly conclusion?: readonly string[];
+  readonly diagnosis?: { readonly stage: string; readonly defect: string };
 }
 
 export interface Step {

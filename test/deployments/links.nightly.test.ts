@@ -40,11 +40,17 @@ for (const deployment of [netns, docker]) {
     titled(`on ${deployment.name}, a retried add counts twice only after a lost reply: at the %s`, reason),
     async (at, expected) => {
       const aim = `--nemesis step --nemesis-targets reset-step --nemesis-option step=POST,at=${at},times=1`;
-      const { exitCode, stdout, stderr } = await new User(FILES).run(
+      const user = new User(FILES);
+      const { exitCode, stdout, stderr } = await user.run(
         `${RUN} --on ${deployment.name} -t 5 --set retries=true ${aim}`,
       );
       expect(exitCode, stdout + stderr).toBe(expected);
       expect(stdout).toContain(expected === 0 ? '✓ counter' : '✗ counter');
+      if (expected === 0) return;
+      await user.run('report latest');
+      const report = user.read('runs/latest/report.html');
+      expect(report).toContain('Recorded calls');
+      expect(report).toContain('A write was made twice');
     },
     RUN_MS_MAX,
   );

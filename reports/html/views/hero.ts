@@ -60,7 +60,9 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   const failures = invalidInReadingOrder(result.results);
   // A page that opens with an explanation shows the first violation of the explained run instead.
   const violation =
-    cause === undefined || deferred.length > 0 ? likelyCause(result.results, history) : undefined;
+    cause === undefined || cause.isPreliminary || deferred.length > 0
+      ? likelyCause(result.results, history)
+      : undefined;
   const isListed = (reason: string) =>
     shown.some((text) => reason.includes(text)) ||
     (witness !== null && failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
@@ -130,8 +132,10 @@ function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | unde
 
 /** For a stored run that failed and has not been explained yet. */
 function nextCommand({ result, dir, cause }: ReportInput) {
-  if (result.valid !== false || dir === undefined || cause !== undefined) return null;
+  if (result.valid !== false || dir === undefined || (cause !== undefined && !cause.isPreliminary))
+    return null;
   const command = commandPieces(`npx --no-install faultline explain ${quoted(dir)}`);
+  if (cause !== undefined) return { purpose: 'shrink this run, and test what the failure needs.', command };
   return { purpose: 'shrink this run, and add the cause to this report.', command };
 }
 

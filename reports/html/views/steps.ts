@@ -16,10 +16,11 @@ const LABELS: Readonly<Record<string, string>> = {
   fault: 'Details',
 };
 
-export function stepsView({ steps, frames, addresses, omitted }: RunSteps) {
+export function stepsView({ steps, frames, addresses, omitted, limits }: RunSteps) {
   if (steps.length === 0) return null;
   const foldedCount = steps.filter(isHidden).length;
   return {
+    limits: limits?.join(' ') ?? null,
     rows: steps.map(rowOf),
     folded: foldedCount === 0 ? null : plural(foldedCount, 'folded step'),
     omitted: omitted === 0 ? null : plural(omitted, 'more step'),

@@ -31,7 +31,7 @@ export function inReadingOrder<T extends Ranked>(anomalies: readonly T[]): T[] {
 }
 
 /** The anomalies of the invalid results, in reading order. */
-function provenAnomalies(results: readonly CheckResult[]): FoundAnomaly[] {
+export function provenAnomalies(results: readonly CheckResult[]): FoundAnomaly[] {
   const invalid = results.filter(({ valid }) => valid === false);
   const checks = new Map(invalid.flatMap((check) => check.anomalies.map((each) => [each, check] as const)));
   return inReadingOrder([...checks.keys()]).map((anomaly) => ({ check: checks.get(anomaly)!, anomaly }));

@@ -14,6 +14,7 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
+import type { RecordedTraffic } from '../../core/traffic.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { TimeSpan } from '../../core/verdict/verdict.ts';
@@ -245,6 +246,10 @@ export class RealCluster implements Cluster {
     return this.#nodeFacts;
   }
 
+  traffic(): RecordedTraffic | undefined {
+    return this.#backend.links?.traffic?.recorded();
+  }
+
   async #observeNodes(): Promise<void> {
     const { target, settings } = this.#clientHost.spec;
     const layout = layoutOf(target, this.nodes.length, settings);
@@ -271,6 +276,7 @@ export class RealCluster implements Cluster {
 
   async #close(): Promise<void> {
     this.#endWatch?.();
+    const recorded = this.#backend.links?.traffic?.finish(this.time.nowNs());
     this.#backend.links?.close();
     this.#cpuWatch?.stop();
     this.time.stop();
@@ -278,6 +284,7 @@ export class RealCluster implements Cluster {
     this.#state.supervisor?.close();
     this.#servers?.close();
     await Promise.all([...this.#clients].map((client) => client.close()));
+    await recorded;
     await Promise.all([...this.#backend.nodes.values()].map((each) => each.retire()));
     await this.#backend.close();
     this.#state.removeDirectory();

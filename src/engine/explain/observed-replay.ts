@@ -54,18 +54,27 @@ export function isOnKernel({ actions }: ObservedReplay): boolean {
 }
 
 /** Shrinking may have removed nodes, so the original run has its own list of them. */
-export function unshrunkRun({ original }: ObservedReplay): (ReplayRecord & RecordedRun) | undefined {
+export function unshrunkRun({
+  original,
+}: Pick<ObservedReplay, 'original'>): (ReplayRecord & RecordedRun) | undefined {
   const nodes = new Set(original?.actions.flatMap(({ kind, node }) => (kind === 'lifecycle' ? node : [])));
   return original && { ...original, nodes: [...nodes] };
 }
 
+type RunWithWitness = Omit<RecordedRun, 'nodes'> &
+  Pick<ObservedReplay, 'anomaly' | 'witness' | 'results' | 'original'>;
+
 export function stepsOfReplay(
-  replay: ObservedReplay,
+  replay: RunWithWitness,
   nodes: readonly string[],
   decisive: readonly SentMessage[] = [],
+  marksEvidence = true,
 ): RunSteps {
   const { anomaly } = replay;
-  const evidence = anomaly && evidenceOf({ ...replay, nodes, anomaly, unshrunk: unshrunkRun(replay) });
+  const evidence =
+    anomaly && marksEvidence
+      ? evidenceOf({ ...replay, nodes, anomaly, unshrunk: unshrunkRun(replay) })
+      : undefined;
   const cited = anomaly === undefined ? [] : citedOperations(anomaly);
   const witness = [...new Set([...cited, ...replay.witness])];
   const untilNs = endNsOf(replay);
@@ -73,7 +82,7 @@ export function stepsOfReplay(
 }
 
 /** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */
-function endNsOf({ history, witness, anomaly, results }: ObservedReplay): number | undefined {
+export function endNsOf({ history, witness, anomaly, results }: RunWithWitness): number | undefined {
   if (anomaly === undefined || (anomaly.atNs === undefined && witness.length === 0)) return undefined;
   const invariants = results.find(({ checker }) => checker === STATE_INVARIANTS);
   const isInstant = invariants?.anomalies.includes(anomaly) || anomalyTraits(anomaly).symptom === 'exit';

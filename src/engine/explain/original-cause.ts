@@ -8,8 +8,8 @@ import type { StoredRun } from '../../store/stored-run.ts';
 import type { Explained } from '../../views/explained.ts';
 import { type RecordedOriginal, recordWithActions } from '../shrink/recorded-original.ts';
 import type { ShrinkSession } from '../shrink/session.ts';
+import { causeOfAnomaly } from './anomaly-cause.ts';
 import { withMask } from './observed-replay.ts';
-import { causeOfAnomaly } from './original-run.ts';
 
 /** Undefined if the recording does not show the cause. */
 export async function recordedCause(

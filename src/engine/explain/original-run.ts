@@ -3,22 +3,17 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
-import type { Anomaly } from '../../core/verdict/verdict.ts';
-import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
-import { isProcessLane } from '../../rca/lamport-diagram.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
-import { timelineOf } from '../../rca/timeline.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { FILES } from '../../store/run-directory.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
-import { firstViolationOf } from '../../text/explain/first-violation.ts';
 import { withoutCutoff } from '../../text/shrink.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Context } from '../context.ts';
 import { writeReport } from '../report.ts';
 import { failureOf, type ShrinkRequest } from '../shrink.ts';
 import { cutoffOf } from '../time-budget.ts';
+import { causeOfAnomaly } from './anomaly-cause.ts';
 import { storeCause } from './stored-cause.ts';
 
 /**
@@ -32,40 +27,6 @@ export function causeOfStored(
   confirmed?: readonly FaultRecord[],
 ): Explained['cause'] {
   return causeOfAnomaly(stored, anomaliesLike(failure, stored.result!.results)[0]!, others, confirmed);
-}
-
-export function causeOfAnomaly(
-  { scenario, history, logs, result }: StoredRun,
-  anomaly: Anomaly,
-  others: ComparedLogs = { failing: [], passing: [] },
-  confirmed: readonly FaultRecord[] = [],
-): Explained['cause'] {
-  const { faults, outages, results } = result!;
-  const rows = timelineOf({ history, logs, faults }, anomaly, others);
-  const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
-  return {
-    conclusion: conclusionOf({
-      history,
-      logs,
-      faults,
-      outages,
-      results,
-      anomaly,
-      confirmed,
-      nodes: nodesOfScenario(scenario),
-    }),
-    summary: "The conclusion comes from the original run's history, faults and logs, without experiments.",
-    firstViolation: firstViolationOf(results),
-    anomaly: anomaly.message,
-    ...(anomaly.advice && { advice: anomaly.advice }),
-    findings: [],
-    curve: [],
-    story: {
-      lanes: [...lanes.filter(isProcessLane), ...lanes.filter((lane) => !isProcessLane(lane)).sort()],
-      leftOut: 0,
-      rows,
-    },
-  };
 }
 
 /**

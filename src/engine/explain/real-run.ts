@@ -2,6 +2,7 @@
  * Explains a run on a real deployment: shrinks its schedule by reruns, and compares a failing rerun's logs
  * with those of the passing ones.
  */
+import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { confirmedFaults } from '../../rca/schedule/shrink-schedule.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { plural } from '../../text/format.ts';
@@ -23,7 +24,7 @@ export async function explainRealRun(
   runsDir: string,
   context: Context,
 ): Promise<ExplainedRealRun> {
-  const shrinking = await shrinkRealRun(request, runsDir, context);
+  const shrinking = await shrinkRealRun({ ...request, recordsCalls: true }, runsDir, context);
   const { run, logs, failure, cutoff } = shrinking;
   const described = run === null ? request.stored : readRun(run.dir);
   const confirmed = run === null ? [] : confirmedFaults(shrinking, run.result.faults);
@@ -32,8 +33,13 @@ export async function explainRealRun(
     logs.passing.length === 0
       ? 'its rare log lines near the witness'
       : `log lines that none of ${plural(logs.passing.length, 'passing rerun')} has`;
+  const found = causeOfStored(described, failure, logs, confirmed);
+  const { diagnosis, conclusion } = causeOfStored(request.stored, failure);
+  const isLost = diagnosis !== undefined && isOtherCause(diagnosis, found.diagnosis);
   const cause = {
-    ...causeOfStored(described, failure, logs, confirmed),
+    ...found,
+    // The last sentence says what the clients saw.
+    ...(isLost && { originalConclusion: conclusion.slice(0, -1) }),
     summary: scheduleSummary(shrinking),
     findings: [...rateLines(shrinking), `The timeline shows ${source}, with ${selection}.`],
     reproduce: shrinking.reproduce,

@@ -11,7 +11,7 @@ import type { Shrinking } from '../../views/shrinking.ts';
 import { type ObservedReplay, timelinesOf, unshrunkRun } from './observed-replay.ts';
 
 /** Reports look things up by these, and a password may be a word such as `postgres`. */
-const NAME_FIELDS = [
+export const NAME_FIELDS: readonly string[] = [
   'kind',
   'detail',
   'emphasis',

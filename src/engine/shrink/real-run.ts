@@ -33,7 +33,13 @@ export interface RealShrinking extends ScheduleShrinking {
 }
 
 export async function shrinkRealRun(
-  { stored, anomaly, budgetMs, spentMs = 0 }: ShrinkRequest,
+  {
+    stored,
+    anomaly,
+    budgetMs,
+    spentMs = 0,
+    recordsCalls = false,
+  }: ShrinkRequest & { readonly recordsCalls?: boolean },
   runsDir: string,
   context: Context,
 ): Promise<RealShrinking> {
@@ -52,7 +58,7 @@ export async function shrinkRealRun(
   const measure = new TimeBudget(budgetMs - spentMs, context);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
   const scheduleFile = displayPath(path.join(dir, FILES.schedule));
-  const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets }, context);
+  const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets, recordsCalls }, context);
   const tracker = context.observer.trackShrinking(budgetMs, () => reruns.runs);
   const startMs = performance.now();
   const onSmaller = (schedule: Schedule) => tracker.smaller(scheduleSizeText(schedule));

@@ -5,7 +5,7 @@
 
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { BadInputError } from '../../core/errors.ts';
+import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
@@ -31,6 +31,7 @@ export interface RerunRequest {
   /** The schedule file that the reruns name in their reproduce command. */
   readonly scheduleFile: string;
   readonly budgets: Readonly<Record<'search' | 'measure', TimeBudget>>;
+  readonly recordsCalls?: boolean;
 }
 
 export class Rerunner implements Reruns {
@@ -44,9 +45,11 @@ export class Rerunner implements Reruns {
   readonly #latest: string | null;
   /** The fixed overhead of a run: startup, final reads and checking. */
   #overheadMs: number;
+  #recordsCalls: boolean;
 
   constructor(request: RerunRequest, context: Context) {
     this.#request = request;
+    this.#recordsCalls = request.recordsCalls === true;
     this.#context = { ...context, observer: quietContext(context.signal, context.observer.note).observer };
     const { wallMs, durationMs } = request.stored.result!;
     this.#overheadMs = Math.max(0, wallMs - durationMs);
@@ -55,7 +58,7 @@ export class Rerunner implements Reruns {
   }
 
   async run(schedule: Schedule, phase: 'search' | 'measure'): Promise<RerunOutcome | null> {
-    const { stored, runsDir, budgets } = this.#request;
+    const { stored, budgets } = this.#request;
     // A rerun that is cut off must still stop its cluster, which is a part of the overhead.
     const limit = budgets.measure.less(this.#overheadMs);
     const signal = limit.signal();
@@ -69,7 +72,7 @@ export class Rerunner implements Reruns {
     });
     if (scenario === null) return 'inconclusive';
     const startMs = performance.now();
-    const run = await recordedRun({ scenario, runsDir, report: false }, { ...this.#context, signal });
+    const run = await this.#rerun(scenario, signal);
     if (signal.aborted) {
       discard(run);
       return null;
@@ -116,6 +119,27 @@ export class Rerunner implements Reruns {
     if (this.#latest !== null) linkLatest(this.#request.runsDir, this.#latest);
     const others = this.#failing.filter((each) => each.key === key && each.dir !== run?.dir);
     return { run, logs: { failing: others.map(({ templates }) => templates), passing: this.#passing } };
+  }
+
+  /** Interception needs privileges and kernel features that the original run may have done without. */
+  async #rerun(scenario: Scenario, signal: AbortSignal): Promise<RecordedRun> {
+    const request = {
+      scenario,
+      runsDir: this.#request.runsDir,
+      report: false,
+      recordsCalls: this.#recordsCalls,
+    };
+    try {
+      return await recordedRun(request, { ...this.#context, signal });
+    } catch (thrown) {
+      if (!this.#recordsCalls || this.runs > 0 || signal.aborted || !(thrown instanceof FaultlineError))
+        throw thrown;
+      this.#recordsCalls = false;
+      this.#context.observer.note(
+        `faultline: the reruns continue without recording calls: ${thrown.message}`,
+      );
+      return this.#rerun(scenario, signal);
+    }
   }
 
   #record(key: string, run: RecordedRun): RerunOutcome {

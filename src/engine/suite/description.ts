@@ -11,6 +11,7 @@ import { sizeOf, sizeText } from '../../text/shrink.ts';
 import type { Cause } from '../../views/report.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
 import type { Context } from '../context.ts';
+import { preliminaryCause } from '../explain/anomaly-cause.ts';
 import { observe } from '../explain/observed-replay.ts';
 import { causeOfStored } from '../explain/original-run.ts';
 import { causeOfReplay } from '../explain/replay-cause.ts';
@@ -43,7 +44,10 @@ export async function descriptionOf(
     if (cause !== undefined) await storeCause(stored, cause, context);
     const input = { ...stored, result, ...(cause && { cause }) };
     const headline = await reportHeadline(input, context.catalog);
-    return { ...(headline && { headline }), conclusion: cause?.conclusion ?? conclusionOfRun(input) };
+    return {
+      ...(headline && { headline }),
+      conclusion: (cause ?? preliminaryCause(input))?.conclusion ?? conclusionOfRun(input),
+    };
   } catch (thrown) {
     if (!(thrown instanceof FaultlineError)) throw thrown;
     context.observer.note(`faultline: a failure has no conclusion: ${thrown.message}`);

@@ -23,6 +23,7 @@ export interface ConclusionInput {
   readonly nodes: readonly string[];
   readonly outages?: readonly NodeOutage[] | undefined;
   readonly actions?: readonly ProgramAction[] | undefined;
+  readonly wire?: RecordedRun['wire'];
   /** The run before shrinking, if it was recorded too. */
   readonly unshrunk?: RecordedRun | undefined;
   readonly steps?: RunSteps | undefined;

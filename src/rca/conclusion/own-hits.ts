@@ -10,12 +10,12 @@ import { operationText } from './wording/phrases.ts';
 /** The facts of those faults, each dated at that hit. The most suspicious come first. */
 export function ownHitFacts(
   facts: readonly FaultFact[],
-  { history, faults, anomaly, actions }: ConclusionInput,
+  { history, faults, anomaly, actions, wire }: ConclusionInput,
   { untilMs }: Scope,
 ): FaultFact[] {
   if (actions === undefined || !faults.some(isStepFault)) return [];
   const ops = citedOperations(anomaly);
-  const hits = tracedHits(history, faults, messagesOf(actions))
+  const hits = tracedHits(history, faults, wire?.messages ?? messagesOf(actions))
     .filter(({ hit, operation }) => hit.atMs <= untilMs && ops.includes(operation ?? -1))
     .sort((a, b) => suspicionOf(b) - suspicionOf(a));
   return hits

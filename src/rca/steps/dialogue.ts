@@ -25,11 +25,18 @@ const ENCRYPTION_REQUESTS = new Set(['SSLRequest', 'GSSENCRequest']);
 /** A Redis driver carries on if one of these fails. */
 const OPTIONAL_HANDSHAKES = new Set(['HELLO', 'CLIENT', 'INFO']);
 
+/** Removes the credentials from the traffic of a real run. */
+export interface CallMask {
+  maskCall(call: Call): void;
+  maskedMessage(message: OneWayMessage): OneWayMessage;
+}
+
 export class Dialogue {
   readonly framers: Readonly<Record<Sender, Framer>> = { client: new Framer(), server: new Framer() };
   readonly #calls: Call[] = [];
-  readonly #oneWay: OneWayMessage[] = [];
+  #oneWay: OneWayMessage[] = [];
   readonly #decoder: ConnectionDecoder;
+  #isMasked = false;
 
   /** All connections of a run share `scripts`, because one may call a script that another has loaded. */
   constructor(scripts: Map<string, string> = new Map()) {
@@ -46,6 +53,13 @@ export class Dialogue {
     this.#decoder.write(sender, write.data);
   }
 
+  /** Must follow the last write. Bytes that are no decoded calls are then reduced to their size. */
+  applyMask(mask: CallMask): void {
+    for (const call of this.#calls) mask.maskCall(call);
+    this.#oneWay = this.#oneWay.map((each) => mask.maskedMessage(each));
+    this.#isMasked = true;
+  }
+
   /** In the order in which they end. */
   frames(sender: Sender): Frame[] {
     const oneWay = this.#oneWay.filter((each) => each.sender === sender);
@@ -57,7 +71,13 @@ export class Dialogue {
     ].sort((a, b) => a.end - b.end);
     const end = Math.max(decoded.at(-1)?.end ?? 0, oneWay.at(-1)?.end ?? 0);
     const upgrade = this.#calls.at(-1)?.httpResponse?.headers.get('upgrade');
-    return [...decoded, ...this.framers[sender].framesFrom(end, upgrade?.toLowerCase() === 'websocket')];
+    const rest = this.framers[sender].framesFrom(end, upgrade?.toLowerCase() === 'websocket');
+    const withoutContent = (frame: Frame): Frame => ({
+      ...frame,
+      body: `(${byteCount(frame.end - frame.start)}, not decoded)`,
+      isUndecoded: this.#decoder.isOpaque(sender),
+    });
+    return [...decoded, ...(this.#isMasked ? rest.map(withoutContent) : rest)];
   }
 
   #request(call: Call): Frame[] {

@@ -22,6 +22,8 @@ export interface Frame {
   readonly isHandshake?: boolean;
   /** The message announces that the client closes the connection. */
   readonly isFarewell?: boolean;
+  /** The bytes are of a real run and could not be decoded, so the body has only their size. */
+  readonly isUndecoded?: boolean;
   /** A request and its response have the same call. */
   readonly call?: Call;
   /** The id that a SQL server has given to the connection. */

@@ -19,6 +19,8 @@ export interface HistoryInput {
   readonly faults: readonly FaultRecord[];
   readonly messages: readonly Message[];
   readonly writes: readonly FileWrite[];
+  /** The recording may lack messages, so their absence says nothing. */
+  readonly isPartial?: boolean;
 }
 
 export class HistorySteps {
@@ -126,7 +128,7 @@ export class HistorySteps {
     const isReply = (each: Message) =>
       each.from === node && each.to === client && each.operation === operation && each.order > request.order;
     const response = request.response ?? messages.find(isReply);
-    if (received === undefined || response === undefined) return [];
+    if (received === undefined || response === undefined || this.#input.isPartial) return [];
     const isMeanwhile = (order = -1) => order > received.order && order < response.order;
     const isFromPeer = (each: Message) =>
       each.to === node && each.from !== client && isMeanwhile(each.received?.order);

@@ -3,7 +3,7 @@
 import { isInPackage } from '../../core/code-position.ts';
 import type { CallStack, Flow, ProgramAction } from '../../core/program-action.ts';
 import type { Sender } from '../../protocols/call.ts';
-import { Dialogue } from './dialogue.ts';
+import { type CallMask, Dialogue } from './dialogue.ts';
 import type { Frame } from './framing.ts';
 import { payloadText } from './payload.ts';
 
@@ -71,7 +71,7 @@ interface Connection {
 }
 
 /** In the order in which they were sent. */
-export function messagesOf(actions: readonly ProgramAction[]): Message[] {
+export function messagesOf(actions: readonly ProgramAction[], mask?: CallMask): Message[] {
   const connections = new Map<number, Connection>();
   const scripts = new Map<string, string>();
   const newEnd = (): End => ({ writes: [], reads: [], drops: [] });
@@ -98,6 +98,7 @@ export function messagesOf(actions: readonly ProgramAction[]): Message[] {
       reads.push({ order, timeNs, resumed, total: (reads.at(-1)?.total ?? 0) + bytes });
     }
   });
+  if (mask !== undefined) for (const { dialogue } of connections.values()) dialogue.applyMask(mask);
   const messages = [...connections.values()].flatMap(messagesOn).sort((a, b) => a.order - b.order);
   for (const message of messages) message.isCutOff = actions.at(-1)!.timeNs - message.timeNs < LATE_NS;
   restoreQueuedStacks(messages);

@@ -1,4 +1,4 @@
-/** Turns the actions of a simulated run into the steps that `explain` shows. */
+/** Turns the actions of a run into the steps that `explain` shows. */
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import { isClientErrorLine } from '../../core/harness-lines.ts';
 import { type History, NONE } from '../../core/history/history.ts';
@@ -37,11 +37,14 @@ export interface StepsInput {
   /** The messages whose fate decides the failure. */
   readonly decisive?: readonly SentMessage[];
   readonly evidence?: Evidence | undefined;
+  /** Set for a real run, whose messages are already decoded. */
+  readonly wire?: { readonly messages: readonly Message[] } | undefined;
   /** Finds the user's source of a frame. */
   readonly locate: (frame: StackFrame) => SourceFrame;
 }
 
 const STEPS_MAX = 2000;
+const ANCHORS_MAX = 50;
 /** Of more messages than this, only the last ones and those of the witness become steps. */
 const MESSAGES_MAX = 10_000;
 /** A node may replicate a write only after it has responded. */
@@ -57,7 +60,7 @@ export function stepsOf(input: StepsInput): RunSteps {
   const witness = new Set(input.witness.map(invocationOf));
   const orders = actions.flatMap(({ kind }, order) => (kind === 'history' ? [order] : []));
   const onEnv = envMessagesOf(actions);
-  const messages = [...messagesOf(actions), ...onEnv];
+  const messages = [...(input.wire?.messages ?? messagesOf(actions)), ...onEnv];
   // Maelstrom's services are no clients.
   const nodes = [...new Set([...input.nodes, ...onEnv.map(({ from }) => from)])].filter(
     (id) => id !== 'client',
@@ -70,7 +73,16 @@ export function stepsOf(input: StepsInput): RunSteps {
     describeFile,
   );
   const [{ faults }, { writes }] = [input, files];
-  const operations = new HistorySteps({ history, orders, nodes, witness, faults, messages, writes });
+  const operations = new HistorySteps({
+    history,
+    orders,
+    nodes,
+    witness,
+    faults,
+    messages,
+    writes,
+    isPartial: input.wire !== undefined,
+  });
   const others = withRealStarts(
     inOrder([
       ...withArmingsAsRoutine(operations.steps(), faults),
@@ -78,7 +90,7 @@ export function stepsOf(input: StepsInput): RunSteps {
       ...actions.flatMap((action, order) => processSteps(action, order, describeFile)),
     ]),
   );
-  const relevant = relevantMessages(messages, witness, evidence, input.untilNs);
+  const relevant = relevantMessages(messages, witness, evidence, input);
   const deciding = new Set(decisive.map(({ from, to, sentNs }) => `${[from, to]} ${sentNs / 1e6}`));
   const sent = messageSteps(relevant, others, operations.absorbed).map(
     (step): Draft => (deciding.has(`${step.lanes} ${step.atMs}`) ? { ...step, isDecisive: true } : step),
@@ -104,7 +116,7 @@ export function stepsOf(input: StepsInput): RunSteps {
     isPartOfOperation(step) || isLandmark(step) || step.isDecisive === true || step.emphasis !== undefined;
   const marked = withKeyStepsMarked(withWitnessMarked(drafts, history, witness), actions, evidence);
   const folded = withRepeatsFolded(withBurstsFolded(marked, native), isEssential);
-  const { steps, frames } = finished(withKeyStepsShown(withOthersFolded(folded, witness)), input.locate);
+  const { steps, frames } = finished(withKeyStepsShown(withOthersFolded(folded, witness)), input);
   return {
     steps,
     frames,
@@ -117,14 +129,16 @@ function relevantMessages(
   messages: readonly Message[],
   witness: ReadonlySet<number>,
   { cited }: Evidence,
-  untilNs = Number.POSITIVE_INFINITY,
+  { untilNs = Number.POSITIVE_INFINITY, wire }: StepsInput,
 ): Message[] {
+  // A real run is not shrunk, so its cause may be long before the end of its witness.
+  const citedRadius = wire ? STEPS_MAX : 0;
   const last = messages.findLastIndex(({ timeNs }) => timeNs <= untilNs);
   return messages.filter(
     ({ operation, order }, i) =>
       (i > last - MESSAGES_MAX && i <= last + STEPS_MAX) ||
       witness.has(operation ?? -1) ||
-      cited.some(({ at }) => at === order),
+      cited.some(({ at }) => Math.abs(at - order) <= citedRadius),
   );
 }
 
@@ -200,15 +214,26 @@ function lifecycleOf(what: NodeHappening): Pick<Draft, 'kind' | 'title'> {
 
 function finished(
   drafts: readonly Draft[],
-  locate: StepsInput['locate'],
+  { locate, wire }: StepsInput,
 ): Pick<RunSteps, 'steps' | 'frames'> {
   const priorityOf = ({ kind, isRoutine, isFolded, isWitness, emphasis }: Draft) => {
     if (emphasis !== undefined) return 4;
     if (isWitness && (kind === 'operation' || kind === 'result')) return 3;
     return isRoutine ? 0 : isFolded ? 1 : 2;
   };
-  // The anomaly is at the end.
-  const kept = new Set(drafts.toSorted((a, b) => priorityOf(a) - priorityOf(b)).slice(-STEPS_MAX));
+  // A shrunk run has its anomaly at the end. A real run keeps what is nearest to the anomaly's own steps.
+  const anchors = wire ? drafts.filter((each) => priorityOf(each) >= 3).slice(-ANCHORS_MAX) : [];
+  const distancesMs = new Map(
+    drafts.map((each) => [
+      each,
+      anchors.length && Math.min(...anchors.map(({ atMs }) => Math.abs(atMs - each.atMs))),
+    ]),
+  );
+  const kept = new Set(
+    drafts
+      .toSorted((a, b) => priorityOf(a) - priorityOf(b) || distancesMs.get(b)! - distancesMs.get(a)!)
+      .slice(-STEPS_MAX),
+  );
   const siteOf = siteChooser([...kept]);
   const frames: SourceFrame[] = [];
   const indices = new Map<string, number>();

@@ -15,7 +15,7 @@ const IP_ADDRESS = /\b\d+\.\d+\.\d+\.\d+\b/g;
 const SENTENCES: readonly Step['kind'][] = ['start', 'stop', 'loss', 'receipt'];
 const DIRECTED: readonly Step['kind'][] = ['operation', 'result', 'message'];
 
-export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): string[] {
+export function runStepLines({ steps, frames, addresses, omitted, limits = [] }: RunSteps): string[] {
   const rows = selectedRows(steps, (step) => (detailOf(step) === '' ? 1 : 2));
   const width = Math.min(WHO_WIDTH_MAX, Math.max(0, ...rows.map((row) => whoOf(row).length)));
   const names = new Map(addresses.map(({ node, address }) => [address, `<${node}>`]));
@@ -40,7 +40,11 @@ export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): s
     folded > 0 && `${plural(folded, 'more step')} ${folded === 1 ? 'is' : 'are'} folded; see the report.`,
     name && `${name} stands for that node's IP address.`,
   ].filter(Boolean);
-  return [...lines, ...(legend.length === 0 ? [] : [`  ${legend.join(' ')}`])];
+  return [
+    ...lines,
+    ...(legend.length === 0 ? [] : [`  ${legend.join(' ')}`]),
+    ...limits.map((each) => `  ${each}`),
+  ];
 }
 
 function whoOf({ step, others }: StepRow): string {

@@ -19,6 +19,8 @@ export class ConnectionEnd<Connection = unknown> implements WatchedEnd {
   /** The part of `sentBytes` that has been passed on to the peer. */
   passedBytes = 0;
   hasFinished = false;
+  /** Set while the traffic is recorded. */
+  observer: { onSent(data: Buffer): void; onPassed(): void } | undefined;
   /** The size of the packets that have arrived behind a gap. */
   earlyBytes = 0;
   /** Those packets, in the order of the stream. */
@@ -70,6 +72,7 @@ export class ConnectionEnd<Connection = unknown> implements WatchedEnd {
     else {
       packet.accept();
       this.passedBytes = this.sentBytes;
+      this.observer?.onPassed();
     }
   }
 
@@ -100,6 +103,7 @@ export class ConnectionEnd<Connection = unknown> implements WatchedEnd {
     const data = knownBytes === 0 ? packet.payload : packet.payload.subarray(knownBytes);
     this.hasFinished = (packet.flags & FIN) !== 0;
     this.sentBytes += data.length + Number(this.hasFinished);
+    this.observer?.onSent(data);
     return data;
   }
 }

@@ -7,8 +7,9 @@ import type { ClusterSpec } from '../../deployment.ts';
 import { type AgentNetworkOptions, Hosts } from '../agent-net.ts';
 import { LINK_CAPABILITIES } from './protocol.ts';
 import { type LinkHost, RealStepFaults, type RealStepParts } from './real-step-faults.ts';
+import { TrafficLog } from './traffic-log.ts';
 
-interface LinkSpec extends Pick<ClusterSpec, 'needs' | 'onNote'> {
+interface LinkSpec extends Pick<ClusterSpec, 'needs' | 'onNote' | 'recordsTraffic'> {
   readonly events: { onFailure(error: unknown): void };
 }
 
@@ -20,6 +21,7 @@ interface Outage {
 }
 
 export class InterceptedLinks {
+  readonly traffic: TrafficLog | undefined;
   readonly #spec: LinkSpec;
   readonly #hosts: Hosts<LinkHost>;
   /** The list that `#hosts` reads. */
@@ -34,6 +36,7 @@ export class InterceptedLinks {
   private constructor(spec: LinkSpec, options: HostOptions) {
     this.#spec = spec;
     this.#hosts = new Hosts({ ...options, hosts: this.#attached });
+    this.traffic = spec.recordsTraffic ? new TrafficLog() : undefined;
   }
 
   /** Returns links without hosts, or undefined if the run does not need interception. */
@@ -60,12 +63,15 @@ export class InterceptedLinks {
     const decodes = this.#spec.needs.includes('net.steps');
     this.#attached.push(host);
     await Promise.all([
-      host.agent.call('intercept', { node: host.id, decodes }),
+      host.agent.call('intercept', { node: host.id, decodes, records: this.traffic !== undefined }),
       this.#stepFaults?.armHost(host),
       ...this.#outages.map((each) => beginOutage(new Hosts({ hosts: [host] }), each)),
     ]).catch((error: unknown) => {
       throw interceptionError(host, error);
     });
+    this.traffic?.follow(host.id, async (isLast) =>
+      this.#attached.includes(host) ? host.agent.call('takeTraffic', { isLast }) : null,
+    );
     if (this.#stepFaults !== undefined) this.#followReports(host, this.#stepFaults).catch(this.#onFailure);
   }
 

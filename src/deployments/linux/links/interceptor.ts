@@ -10,7 +10,7 @@ import { CLIENTS } from '../../../core/cluster.ts';
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { PacketQueue, type QueuedPacket, SKIP_OWN_PACKETS } from '../network/packet-queue.ts';
-import { ACK, SYN } from '../network/packets.ts';
+import { ACK, RST, SYN } from '../network/packets.ts';
 import { type Direction, keyOf } from '../network/protocol.ts';
 import { type RuleOwner, RuleSet } from '../network/rule-set.ts';
 import { readSockets } from '../network/sockets.ts';
@@ -20,6 +20,7 @@ import { type ConnectionHost, InterceptedConnection } from './intercepted-connec
 import type { LinkCalls } from './protocol.ts';
 import { ProxyOutages } from './proxy-outages.ts';
 import { StepInjector } from './step-injector.ts';
+import { TrafficRecorder } from './traffic-recorder.ts';
 
 const SWEEP_INTERVAL_MS = 10_000;
 /** The headers of IP and TCP, with the timestamp option. */
@@ -36,6 +37,7 @@ export class Interceptor {
   /** By `poolKey`, the lost connections that no new one has replaced yet. */
   readonly #lostCounts = new Map<string, number>();
   #steps: StepInjector | undefined;
+  #recorder: TrafficRecorder | undefined;
   #started: Promise<void> | undefined;
   #sweeps: NodeJS.Timeout | undefined;
 
@@ -43,6 +45,8 @@ export class Interceptor {
     send: (packet) => this.#queue.send(packet),
     onData: (sender, data) => this.#steps?.watcher.onWrite(sender, data),
     onLost: (connection) => {
+      if (connection.state === 'closed' || connection.state === 'reset')
+        this.#recorder?.noteEnding(connection);
       const key = poolKey(connection);
       this.#lostCounts.set(key, (this.#lostCounts.get(key) ?? 0) + 1);
     },
@@ -68,13 +72,21 @@ export class Interceptor {
     return this.#steps;
   }
 
+  get recorder(): TrafficRecorder {
+    assert(this.#recorder !== undefined, 'the run has not asked for a recording');
+    return this.#recorder;
+  }
+
   get openConnections(): InterceptedConnection[] {
     return [...this.#connections.values()].filter(({ state }) => state === 'open');
   }
 
   /** See `LinkCalls.intercept`. */
-  start(node: NodeId, decodes: boolean): Promise<void> {
+  start(node: NodeId, decodes: boolean, records = false): Promise<void> {
     this.heal();
+    // The recording for the pod's former node ends here.
+    this.#recorder?.take(true);
+    if (records) this.#recorder = new TrafficRecorder();
     if (this.#steps !== undefined) this.#steps.node = node;
     else if (decodes) this.#steps = new StepInjector(node, () => this.openConnections);
     this.#started ??= this.#queuePackets();
@@ -130,7 +142,11 @@ export class Interceptor {
     if ((packet.flags & (SYN | ACK)) === SYN) this.#onSyn(key, packet);
     const connection = this.#connections.get(key);
     if (connection === undefined) packet.accept();
-    else connection.onPacket(packet);
+    else {
+      const error = connection.state === 'connecting' ? 'ECONNREFUSED' : 'ECONNRESET';
+      connection.onPacket(packet);
+      this.#recorder?.noteEnding(connection, (packet.flags & RST) === 0 ? undefined : error);
+    }
     if (connection?.state === 'ended' && !isHeld(connection)) this.#connections.delete(key);
   }
 
@@ -143,6 +159,7 @@ export class Interceptor {
     if (this.#connections.get(key)?.caller.initialSequence !== sequence)
       this.#connections.set(key, new InterceptedConnection(syn, flow, this.#host));
     const connection = this.#connections.get(key)!;
+    this.#recorder?.follow(connection);
     if (connection.state === 'connecting') this.outages.acceptIfCovered(connection);
   }
 
@@ -171,11 +188,12 @@ export function linkHandlers(interceptor: () => Interceptor): Handlers<LinkCalls
     return null;
   };
   return {
-    async intercept({ node, decodes }) {
-      await interceptor().start(node, decodes);
+    async intercept({ node, decodes, records }) {
+      await interceptor().start(node, decodes, records);
       return null;
     },
     linkReport: () => interceptor().steps.report(),
+    takeTraffic: ({ isLast }) => interceptor().recorder.take(isLast),
     clearSteps: () => change((steps) => steps.watcher.clear()),
     armStep: ({ faultId, fault }) => change((steps) => steps.arm(faultId, fault)),
     decideStep: (decision) => interceptor().steps.decide(decision),

@@ -30,14 +30,34 @@ export interface LinkReport {
   readonly undecoded: readonly Required<Link>[];
 }
 
+export type TrafficEventDetail =
+  | { readonly kind: 'connect'; readonly peer: NodeId; readonly port: number; readonly isAccepted: boolean }
+  | { readonly kind: 'send'; readonly base64: string }
+  | { readonly kind: 'receive'; readonly bytes: number }
+  | { readonly kind: 'close'; readonly error?: string; readonly followsPeer?: true };
+
+export type TrafficEvent = readonly [atMs: number, connection: number, isOpener: boolean, TrafficEventDetail];
+
+/** All times are on the agent's monotonic clock. */
+export interface TrafficBatch {
+  readonly events: readonly TrafficEvent[];
+  /** Agents on one kernel have the same value. */
+  readonly clock: string;
+  readonly nowMs: number;
+  /** Set if the agent has stopped recording. */
+  readonly cutOffMs?: number | undefined;
+}
+
 export interface LinkCalls {
   /**
    * Must precede the start of the node, because a connection is followed from its first packet. A pod that
    * passes to another node gets the call again, which ends its faults.
    */
-  intercept(setup: { readonly node: NodeId; readonly decodes: boolean }): null;
+  intercept(setup: { readonly node: NodeId; readonly decodes: boolean; readonly records?: boolean }): null;
   /** Responds at once to a match, and otherwise after a short wait. Null if the agent's pod has ended. */
   linkReport(): LinkReport | null;
+  /** Returns the events since the previous call. Null if the agent's pod has ended. */
+  takeTraffic(request: { readonly isLast: boolean }): TrafficBatch | null;
   clearSteps(): null;
   armStep(armed: { readonly faultId: number; readonly fault: StepFault }): null;
   /** Returns what the fault did besides, or null if the fault did not affect the connection. */

@@ -25,6 +25,7 @@ import { checked, retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
 import { finished, handed } from './stages/work.ts';
 import { lastObserver, suspectsOf } from './suspects.ts';
+import { isSupported } from './wire-evidence.ts';
 
 export interface MechanismInput extends Omit<RecordedRun, 'actions'> {
   /** Shrinking has confirmed that every fault is necessary. */
@@ -82,17 +83,29 @@ export function diagnose(input: MechanismInput): Diagnosis | undefined {
     : { ...found, otherFaults: { labels, areNeeded: input.isMinimal === true } };
 }
 
+/** The diagnosis of a stall rests on the calls up to the end of the run. */
+export function isStall(anomaly: Anomaly): boolean {
+  const { symptom } = anomalyTraits(anomaly);
+  return symptom === 'outage' || symptom === 'error' || symptom === 'unhealthy';
+}
+
 function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Diagnosis | undefined {
   const { symptom } = anomalyTraits(anomaly);
+  const supported = (found: Diagnosis | undefined, ...subjects: Request[]): Diagnosis | undefined =>
+    found && isSupported(run, found, subjects) ? found : undefined;
   if (symptom === 'exit') {
     const { node } = fieldsOf(anomaly.detail);
     const exits = run.crashes.filter((each) => each.how === 'exit' && each.node === (node ?? each.node));
     const exit = exits.findLast(({ at }) => run.msAt(at) <= (anomaly.atNs ?? 0) / 1e6) ?? exits[0];
-    return exit && handled(run, exit);
+    return exit && supported(handled(run, exit));
   }
   const witness = run.requests.filter(({ index }) => anomaly.ops.includes(index));
-  const isStall = symptom === 'outage' || symptom === 'error' || symptom === 'unhealthy';
-  const suspects = isStall ? [] : suspectsOf(run, anomaly);
+  // Without its request, the read that revealed the anomaly would be mistaken for another operation.
+  const isUnseen = (op: number): boolean =>
+    run.history.outcomeOf(op) === 'ok' && !run.requestOf({ operation: op });
+  if (run.wire !== undefined && anomaly.ops.some((op) => run.history.accessAt(op) === 'read' && isUnseen(op)))
+    return undefined;
+  const suspects = isStall(anomaly) ? [] : suspectsOf(run, anomaly);
   const observer = lastObserver(run, anomaly);
   const runs = [...(unshrunk ? [recordingOf(unshrunk)] : []), run];
   const usuals = new Map<string, Usual | undefined>();
@@ -102,21 +115,26 @@ function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Dia
       usuals.set(f, usualOperation(runs, { f, hasIds: suspects[0]?.hasId ?? false }, isSuspect));
     return usuals.get(f);
   };
-  if (isStall)
+  if (isStall(anomaly))
     return firstOf(
       witness.filter(({ outcome }) => outcome !== 'ok'),
-      (each) => resumed(run, each, usualFor(each)),
+      (each) => supported(resumed(run, each, usualFor(each)), each),
     );
   const journeys = suspects.map((suspect) => journeyOf(suspect, usualFor(suspect.request)));
+  const checkedStage = (check: (typeof STAGE_CHECKS)[number], journey: Journey): Diagnosis | undefined => {
+    const found = check(journey);
+    // The calls of the observer show where a write should have arrived.
+    return supported(found, ...journey.attempts, ...(found?.defect === 'missing' ? [journey.observer] : []));
+  };
   return (
-    (observer && returned(run, observer, usualFor(observer))) ??
-    firstOf(STAGE_CHECKS, (check) => firstOf(journeys, check)) ??
-    accountOf(journeys)
+    (observer && supported(returned(run, observer, usualFor(observer)), observer)) ??
+    firstOf(STAGE_CHECKS, (check) => firstOf(journeys, (each) => checkedStage(check, each))) ??
+    supported(accountOf(journeys))
   );
 }
 
 /** Whether the original run went wrong at another stage. One mistake may show as two defects of a stage. */
-export function isOtherCause({ stage }: Diagnosis, shrunk: Diagnosis | undefined): boolean {
+export function isOtherCause({ stage }: { stage: string }, shrunk: { stage: string } | undefined): boolean {
   return stage !== 'unknown' && stage !== shrunk?.stage;
 }
 

@@ -9,12 +9,15 @@ import { nativeNodesOf, withoutNativeReads } from '../../steps/native.ts';
 import { type Call, fileCalls, NEVER, networkCalls } from './calls.ts';
 import { type Connection, connectionsById } from './connections.ts';
 import type { CrashKind } from './diagnosis.ts';
+import type { WireEvidence } from './wire-evidence.ts';
 
 export interface RecordedRun {
   readonly history: History;
   readonly faults: readonly FaultRecord[];
   readonly nodes: readonly string[];
   readonly actions: readonly ProgramAction[];
+  /** Set for a real run. */
+  readonly wire?: WireEvidence | undefined;
 }
 
 /** A client's operation that has reached a node. */
@@ -47,6 +50,8 @@ export type FileAction = Extract<ProgramAction, { kind: 'file' }> & { readonly a
 export class Recording {
   readonly actions: readonly ProgramAction[];
   readonly faults: readonly FaultRecord[];
+  readonly nodes: readonly string[];
+  readonly wire: WireEvidence | undefined;
   readonly native: ReadonlySet<string>;
   /** In the order in which they were sent. */
   readonly calls: readonly Call[];
@@ -61,12 +66,14 @@ export class Recording {
   readonly #describeFile: ReturnType<typeof fileDescriber>;
   readonly #requestsByIndex: ReadonlyMap<number | undefined, Request>;
 
-  constructor({ history, faults, nodes, actions }: RecordedRun) {
+  constructor({ history, faults, nodes, actions, wire }: RecordedRun) {
+    this.nodes = nodes;
+    this.wire = wire;
     this.actions = withoutNativeReads(actions);
     this.faults = faults;
     this.history = history;
     this.native = nativeNodesOf(actions);
-    const messages = messagesOf(this.actions);
+    const messages = wire?.messages ?? messagesOf(this.actions);
     const isInternal = ({ from, to }: Message) => nodes.includes(from) && nodes.includes(to);
     const calls = [...networkCalls(messages.filter(isInternal)), ...fileCalls(this.actions, this.native)];
     this.calls = withObservedReads(

@@ -156,7 +156,9 @@ export function applied(journey: Journey): Diagnosis | undefined {
   if (failed === undefined || (failed.isVoid && handed(journey) !== undefined)) return undefined;
   const { node, transaction } = failed;
   const last = decidingCall(failed);
-  const isOwn = node === request.node && run.requestOf(failed) === request && symptom !== 'partial';
+  // A real run cannot attribute a call that follows the response, and knows it only by its value.
+  const cause = run.requestOf(failed) ?? (run.wire && request);
+  const isOwn = node === request.node && cause === request && symptom !== 'partial';
   const crash = run.crashOf(node, failed.sent, observer.received);
   if (isOwn && Math.min(last.confirmed, last.closing?.order ?? NEVER) > request.responded)
     return diagnosis(['acknowledged', 'out-of-order'], request, [

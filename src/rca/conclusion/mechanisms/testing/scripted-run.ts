@@ -1,7 +1,9 @@
 /** Writes the actions of a run by hand, with the real bytes of each protocol. Each step takes 1 ms. */
+import { expect } from 'vitest';
 import { expectTrueDiagnosis } from '../../../../../reports/testing/conclusion/true-diagnosis.ts';
 import { History } from '../../../../core/history/history.ts';
 import { stepsOf } from '../../../steps/steps.ts';
+import { trafficRun } from '../../../traffic/traffic-run.ts';
 import { diagnosisSentences } from '../../wording/diagnosis.ts';
 import { diagnose, evidenceOf } from '../mechanism.ts';
 
@@ -231,11 +233,59 @@ export class ScriptedRun {
     };
   }
 
+  /** What the agents of a real run would have recorded: no files, stacks or operations. */
+  asRealRun() {
+    // Real times never tie.
+    const actions = this.actions.map((each, i) => ({ ...each, timeNs: each.timeNs + 4 * (i + 1) }));
+    const history = new History();
+    for (const { index, ...op } of this.#history) {
+      const invocation = op.type === 'invoke' ? index : this.#history.pairOf(index);
+      const own = actions.filter(({ node, operation }) => node === 'client' && operation === invocation);
+      const timeNs = op.type === 'invoke' ? own[0]?.timeNs - 1 : own.at(-1)?.timeNs + 1;
+      history.append({ ...op, timeNs: timeNs || Math.max(op.timeNs, index && history.timeNsAt(index - 1)) });
+    }
+    const ends = actions.filter(({ kind, what }) => kind === 'lifecycle' && what.kind !== 'started');
+    const kills = ends
+      .filter(({ what }) => what.kind === 'killed')
+      .map(({ node, timeNs }) => ({
+        nemesis: 'kill',
+        f: 'kill',
+        nodes: [node],
+        atMs: timeNs / 1e6,
+        untilMs: timeNs / 1e6,
+        evidence: {},
+      }));
+    const outages = ends.map(({ node, timeNs }) => ({
+      node,
+      fromMs: timeNs / 1e6,
+      untilMs: (timeNs + 2) / 1e6,
+    }));
+    const seen = actions.flatMap((each) =>
+      'connection' in each ? { ...each, stack: [], operation: undefined } : [],
+    );
+    return {
+      run: { history, faults: [...this.faults, ...kills], nodes: NODES, logs: [], outages },
+      traffic: { actions: seen, cutOffNs: undefined, clockErrorNs: 0, hasOneClock: true, hasAllSends: true },
+    };
+  }
+
+  /** The network shows less than the simulator, so it may name no cause, but must not name another. */
+  #expectSameOnWire(anomaly, diagnosis) {
+    const { run, traffic } = this.asRealRun();
+    const found = diagnose({ ...trafficRun(run, traffic), anomaly });
+    if (found === undefined || found.stage === 'unknown') return;
+    expect([found.stage, found.defect], diagnosisSentences(found).join(' ')).toEqual([
+      diagnosis?.stage,
+      diagnosis?.defect,
+    ]);
+  }
+
   /** The diagnosis of an anomaly whose witness has every operation. The oracle checks it as well. */
   diagnose(type, detail, isMinimal = false, isShrunk = isMinimal) {
     const anomaly = { type, message: '', ops: this.#ops, detail };
     const diagnosis = diagnose({ ...this.record(isMinimal), anomaly, isShrunk });
     if (diagnosis !== undefined) expectTrueDiagnosis(diagnosis, this.record(isMinimal));
+    this.#expectSameOnWire(anomaly, diagnosis);
     return diagnosis;
   }
 
