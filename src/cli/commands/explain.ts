@@ -3,12 +3,13 @@ import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import { causeOfStored } from '../../engine/explain/original-run.ts';
-import { explainRealRun } from '../../engine/explain/real-run.ts';
+import { explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
 import { canSimulate, type Search, searchSimulator } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
+import { readExplainedRun } from '../../store/explained-run.ts';
 import { readRun } from '../../store/stored-run.ts';
 import {
   commandLine,
@@ -105,8 +106,15 @@ async function explainReal(
   const { stored, jobs } = request;
   const { scenario, dir } = stored;
   const failure = failureOf(stored, request.anomaly);
-  const cause = causeOfStored(stored, failure);
-  const report = await storeCause(stored, cause, context);
+  const own = causeOfStored(stored, failure);
+  // The calls of an earlier rerun stay, because the deployment may no longer be there to record them again.
+  const earlier =
+    request.anomaly === undefined && own.steps === undefined && stored.cause?.steps
+      ? stored.cause
+      : undefined;
+  const cause = earlier ? { conclusion: [], ...earlier } : own;
+  const described = (earlier && readExplainedRun(dir)) ?? undefined;
+  const report = await storeCause(stored, cause, context, described);
   terminal.print([...conclusionLines(cause), ...readyLines(report)]);
   const budget = whole.less(reportReserveMs(budgetMs, context.clock.nowMs() - startMs));
 
@@ -119,7 +127,7 @@ async function explainReal(
     );
     terminal.print(paragraph(searchLines(search, scenario.on)));
   }
-  const real = { realRun: path.resolve(dir), realConclusion: cause.conclusion, failure, search };
+  const real = { realRun: path.resolve(dir), realConclusion: own.conclusion, failure, search };
   const outcomeOf = (json: object, around = cause.story.rows): CommandOutcome => ({
     exitCode: EXIT.invalid,
     json: { similar: [], ...json, ...real, around },
@@ -129,9 +137,14 @@ async function explainReal(
     const simulated = { ...request, stored: readRun(search.found) };
     const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs, spentMs: 0 }, session);
     const { conclusion: simulatedConclusion } = explained.cause;
-    await storeCause(stored, { ...cause, simulatedRun, simulatedConclusion }, context);
+    await storeCause(stored, { ...cause, simulatedRun, simulatedConclusion }, context, described);
     terminal.print(closingLines({ ...explained, report }, simulated));
     return outcomeOf(jsonOf(explained, simulated));
+  }
+  const obstacle = cause.steps === undefined ? undefined : await rerunObstacle(scenario, context);
+  if (obstacle !== undefined) {
+    terminal.print([...paragraph([`The run cannot be repeated here: ${obstacle}`]), reportLine(report)]);
+    return outcomeOf(jsonOf({ cause, report, cutoff: null }, request));
   }
   const rest = { ...request, budgetMs: budget.leftMs, spentMs: 0 };
   const rerun = await explainRealRun(rest, runsDir, context).catch(nullIfOutOfTime);

@@ -2,6 +2,7 @@
  * Explains a run on a real deployment: shrinks its schedule by reruns, and compares a failing rerun's logs
  * with those of the passing ones.
  */
+import type { Scenario } from '../../core/scenario.ts';
 import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { confirmedFaults } from '../../rca/schedule/shrink-schedule.ts';
 import { readRun } from '../../store/stored-run.ts';
@@ -16,6 +17,16 @@ import { storeCause } from './stored-cause.ts';
 
 export interface ExplainedRealRun extends Omit<Explained, 'shrinking'> {
   readonly shrinking: RealShrinking;
+}
+
+/** Why the run's deployment cannot be used on this machine; undefined if it can. */
+export async function rerunObstacle(
+  { on, hosts, kubernetes }: Scenario,
+  { catalog }: Context,
+): Promise<string | undefined> {
+  const { plugin } = await catalog.find('deployment', on);
+  const { available, reason = `${on} is not available` } = await plugin.available(hosts, kubernetes);
+  return available ? undefined : reason;
 }
 
 /** The cause describes a failing rerun of the smallest schedule, or the original run if none failed. */

@@ -135,10 +135,12 @@ export class Rerunner implements Reruns {
       if (!this.#recordsCalls || this.runs > 0 || signal.aborted || !(thrown instanceof FaultlineError))
         throw thrown;
       this.#recordsCalls = false;
+      // If this fails too, the recording was not the reason.
+      const run = await this.#rerun(scenario, signal);
       this.#context.observer.note(
         `faultline: the reruns continue without recording calls: ${thrown.message}`,
       );
-      return this.#rerun(scenario, signal);
+      return run;
     }
   }
 
