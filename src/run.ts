@@ -144,7 +144,7 @@ export interface RunRequest extends LearningReports {
   readonly watch?: FunctionWatch | undefined;
   /** A command may run on a node (see `Inspection.commands`); simulated runs only. */
   readonly needsCommands?: boolean | undefined;
-  /** Real servers: when to retain `Cluster.traffic`. `always` intercepts links even if no fault needs that. */
+  /** Real servers: when to retain `Cluster.traffic`. `always` intercepts links even if no fault does. */
   readonly recordsTraffic?: 'always' | 'if-intercepted';
   /** Called once, before the nodes are ready. */
   onCluster?(cluster: Cluster): void;

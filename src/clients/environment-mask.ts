@@ -4,7 +4,8 @@
  * masked only if it may be a credential.
  */
 import { existsSync } from 'node:fs';
-import { formsOf, LENGTH_MIN, MASK, SECRET_NAME } from './secrets.ts';
+import { MASK, SECRET_NAME } from '../core/credentials.ts';
+import { formsOf, LENGTH_MIN } from './secrets.ts';
 import { isObject, placeholdersIn } from './template.ts';
 
 const SHORT_SECRET_NAME = /(^|_)(pw|pwd|key|pin|salt)$/i;

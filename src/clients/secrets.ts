@@ -1,11 +1,9 @@
 /** Keeps the credentials of a description out of messages, and so out of run directories and reports. */
+import { MASK, SECRET_NAME } from '../core/credentials.ts';
 import { isObject, placeholdersIn } from './template.ts';
 
-/** The names of fields that hold credentials, which include `authorization` but not `author`. */
-export const SECRET_NAME = /pass|secret|token|auth(?!or)|authori[sz]|api.?key|credential|cookie|signature/i;
 /** A shorter text would also match numbers and parts of words. */
 export const LENGTH_MIN = 4;
-export const MASK = '***';
 /** Shorter cookies are preferences, such as `true` or `en-US`. */
 const RECENT_LENGTH_MIN = 8;
 const RECENT_MAX = 256;

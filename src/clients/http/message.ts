@@ -1,8 +1,9 @@
 /** Fills the placeholders of an HTTP step, which gives the message to send. */
+
+import { SECRET_NAME } from '../../core/credentials.ts';
 import type { HttpDescription } from '../../target/client-description.ts';
 import { jsonText } from '../exact-number.ts';
 import type { Step } from '../protocol.ts';
-import { SECRET_NAME } from '../secrets.ts';
 import {
   fillData,
   fillFields,

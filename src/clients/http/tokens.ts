@@ -2,8 +2,10 @@
  * Lists the ways in which a request can carry a value of a login's response. Names only decide which way is
  * tried first; the target decides which one is used.
  */
+
+import { SECRET_NAME } from '../../core/credentials.ts';
 import type { Response } from '../protocol.ts';
-import { LENGTH_MIN, SECRET_NAME } from '../secrets.ts';
+import { LENGTH_MIN } from '../secrets.ts';
 import type { Texts } from './message.ts';
 
 const TOKENS_MAX = 6;

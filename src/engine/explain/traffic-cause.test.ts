@@ -1,4 +1,4 @@
-/** What a real run concludes from its traffic, and what it must not. `ScriptedRun` compares all other causes. */
+/** What a real run concludes from its traffic, and what it must not. `ScriptedRun` checks other causes. */
 import { expect, it } from 'vitest';
 import { EnvironmentMask } from '../../clients/environment-mask.ts';
 import { ScriptedRun } from '../../rca/conclusion/mechanisms/testing/scripted-run.ts';

@@ -1,5 +1,4 @@
 /** What a failing real run keeps of its traffic: the steps around each witness, and their conclusion. */
-import type { EnvironmentMask } from '../../clients/environment-mask.ts';
 import type { RecordedTraffic } from '../../core/traffic.ts';
 import { provenAnomalies } from '../../core/verdict/leading-anomaly.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict/verdict.ts';
@@ -9,7 +8,7 @@ import type { WireEvidence } from '../../rca/conclusion/mechanisms/wire-evidence
 import { type RealRun, trafficRun } from '../../rca/traffic/traffic-run.ts';
 import { moment } from '../../text/format.ts';
 import type { WitnessCalls } from '../../views/steps.ts';
-import { endNsOf, stepsOfReplay } from './observed-replay.ts';
+import { endNsOf, type ObservedReplay, stepsOfReplay } from './observed-replay.ts';
 import { NAME_FIELDS } from './replay-cause.ts';
 
 const ANOMALIES_MAX = 3;
@@ -22,7 +21,7 @@ const LINKS_NAMED_MAX = 4;
 export function witnessCalls(
   run: RealRun & { readonly results: readonly CheckResult[] },
   traffic: RecordedTraffic,
-  mask: EnvironmentMask,
+  mask: ObservedReplay['mask'],
 ): WitnessCalls[] {
   const anomalies = provenAnomalies(run.results)
     .filter(({ check, anomaly }) => anomaly === check.anomalies.find(({ type }) => type === anomaly.type))

@@ -133,7 +133,7 @@ class Attribution {
     const history = this.#history;
     const support = (trait: Trait): number =>
       works.filter((work) => work.candidates.some((task) => trait(work, task))).length / works.length;
-    /** A request without a required trait belongs to no operation. Other traits only decide between several. */
+    /** A request without a required trait belongs to no operation. Other traits only break ties. */
     const apply = (trait: Trait, isRequired: boolean): void => {
       if (support(trait) < (isRequired ? TRAIT_RATIO_MIN : FOREGROUND_RATIO_MIN)) return;
       for (const work of works) {

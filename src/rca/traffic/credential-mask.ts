@@ -3,7 +3,7 @@
  * logins and the headers with credentials. Each masked value gets an alias such as `***b`, so that equal
  * values stay equal, and different ones different.
  */
-import { MASK, SECRET_NAME } from '../../clients/secrets.ts';
+import { MASK, SECRET_NAME } from '../../core/credentials.ts';
 import type { Call, CallError, HttpMessage, OneWayMessage, RedisValue, Value } from '../../protocols/call.ts';
 import { type RedisFacts, redisFacts } from '../../protocols/redis-facts.ts';
 import { isRedisError } from '../../protocols/resp.ts';

@@ -142,7 +142,7 @@ function isAcceptedFromNode([, , , detail]: TrafficEvent): boolean {
   return detail.kind === 'connect' && detail.isAccepted && detail.peer !== CLIENTS;
 }
 
-/** Clocks count from the boot, so only this kernel's own can agree with ours. Drift makes the bounds cross. */
+/** Clocks count from the boot, so only this kernel's can agree with ours. Drift makes the bounds cross. */
 function estimate({ minMs, maxMs }: Offset): { readonly offsetMs: number; readonly errorMs: number } {
   if (minMs <= 0 && maxMs >= 0) return { offsetMs: 0, errorMs: 0 };
   return { offsetMs: (minMs + maxMs) / 2, errorMs: Math.abs(maxMs - minMs) / 2 };

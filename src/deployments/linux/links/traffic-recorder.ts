@@ -1,4 +1,4 @@
-/** The agent's part of recording: it notes what happens on its connections, until the control process asks. */
+/** The agent's part of recording: it notes its connections' events until the control process asks. */
 import { readFileSync } from 'node:fs';
 import { TRAFFIC_BYTES_MAX, TRAFFIC_EVENTS_MAX } from '../../../core/traffic.ts';
 import type { End, InterceptedConnection } from './intercepted-connection.ts';

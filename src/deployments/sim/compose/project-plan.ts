@@ -1,6 +1,6 @@
 /** All that a run needs to know about a project before it has a world. It is made once per process. */
 import { hash } from 'node:crypto';
-import { SECRET_NAME } from '../../../clients/secrets.ts';
+import { SECRET_NAME } from '../../../core/credentials.ts';
 import type { FileDigest } from '../../../core/fingerprint.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { ContainerSpec } from '../../../sim/kernel/containers/spec.ts';

@@ -2,7 +2,7 @@
  * A real run is recorded only on the links between its nodes. A diagnosis of such a run must not take what
  * the agents could not see for something that did not happen.
  */
-import { MASK } from '../../../clients/secrets.ts';
+import { MASK } from '../../../core/credentials.ts';
 import { isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { Message } from '../../steps/messages.ts';
 import { type Call, NEVER } from './calls.ts';
