@@ -32,7 +32,8 @@ interface Offset {
   readonly maxMs: number;
 }
 
-type Take = (isLast: boolean) => Promise<TrafficBatch>;
+/** Null if the agent has disappeared with its pod. */
+type Take = (isLast: boolean) => Promise<TrafficBatch | null>;
 
 export class TrafficLog {
   readonly #sources: Source[] = [];
@@ -43,7 +44,7 @@ export class TrafficLog {
   #bytes = 0;
   #originMs = 0;
 
-  /** An agent may disappear with its pod. Other code reports the loss of any other agent. */
+  /** A lost agent only leaves a gap here. Other code reports its loss. */
   follow(node: NodeId, take: Take): void {
     const source = { node, events: [], clock: undefined, cutOffMs: undefined, isDrained: false };
     this.#sources.push(source);
@@ -84,7 +85,9 @@ export class TrafficLog {
     while (!source.isDrained) {
       const isLast = signal.aborted || source.cutOffMs !== undefined;
       const askedMs = monotonicMs();
-      const { events, clock, nowMs, cutOffMs } = await take(isLast);
+      const batch = await take(isLast);
+      if (batch === null) return;
+      const { events, clock, nowMs, cutOffMs } = batch;
       // The agent has read its clock between the request and the response.
       const { minMs = -Infinity, maxMs = Infinity } = this.#offsets.get(clock) ?? {};
       this.#offsets.set(clock, {
