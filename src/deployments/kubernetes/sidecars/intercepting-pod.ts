@@ -8,6 +8,7 @@ import type { PodLink } from './pod-link.ts';
 const WITHOUT_AGENT: { readonly [Name in keyof LinkCalls]: Answer<Name, LinkCalls> } = {
   intercept: null,
   linkReport: null,
+  takeTraffic: null,
   clearSteps: null,
   armStep: null,
   decideStep: null,
