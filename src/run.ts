@@ -13,6 +13,7 @@ import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
 import type { HostLookup, NativeInput } from './core/fingerprint.ts';
 import type { FunctionWatch } from './core/function-watch.ts';
+import type { GeneratorLike } from './core/generator.ts';
 import { HangError, TOO_SLOW } from './core/hang-error.ts';
 import { declaredAccesses } from './core/history/access.ts';
 import { History, type NewOp } from './core/history/history.ts';
@@ -65,6 +66,7 @@ import {
   standstillResult,
 } from './run/cluster-results.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
+import { elasticPlan } from './run/elastic-plan.ts';
 import { freeCheckResults } from './run/free-checks.ts';
 import {
   type LearningReports,
@@ -79,7 +81,7 @@ import { observedRecoveryNotes } from './run/recovery-bounds.ts';
 import { RecoveryExtension } from './run/recovery-extension.ts';
 import { RecoveryPeriods } from './run/recovery-periods.ts';
 import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
-import { plannedSchedule, scheduleOf } from './run/schedule.ts';
+import { type LiveRun, plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
 import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
@@ -109,6 +111,11 @@ export interface RunRequest extends LearningReports {
   readonly catalog?: Catalog;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
+  /**
+   * For a simulated plan in real time. An `elastic` plan waits for the slower system. A plan of `faults` has
+   * no client operations, and repeats until the time limit in place of the nemeses' generators.
+   */
+  readonly planUse?: 'elastic' | 'faults';
   /** With a plan that has only faults. */
   readonly load?: PlannedLoad;
   /** For a replay: the gaps in the evidence of the run whose plan it follows. */
@@ -589,6 +596,15 @@ interface Stage {
   readonly fileGuard: UserFileGuard | undefined;
 }
 
+function runGenerator(
+  { scenario, plan, planUse, load }: RunRequest,
+  parts: Parts,
+  live: LiveRun,
+): GeneratorLike {
+  if (plan === undefined || planUse === 'faults') return scheduleOf(scenario, parts, live, plan);
+  return planUse === 'elastic' ? elasticPlan(plan) : plannedSchedule(plan, load, parts);
+}
+
 /** Runs load and faults to their end, then heals. Returns the livelock or hang that ended them early. */
 async function drive({
   request,
@@ -601,15 +617,19 @@ async function drive({
   userErrors,
   mask,
 }: Stage): Promise<FaultlineError | undefined> {
-  const { scenario, plan, recorder } = request;
+  const { scenario, recorder } = request;
   const { triggers } = cluster;
   const counts = { ok: 0, fail: 0, info: 0 };
   const extendedFor = new Set<string>();
   const interpreter = new Interpreter({
-    generator:
-      plan === undefined
-        ? scheduleOf(scenario, parts, { history, triggers, activity, extendedFor, shortRecovery, periods })
-        : plannedSchedule(plan, request.load, parts),
+    generator: runGenerator(request, parts, {
+      history,
+      triggers,
+      activity,
+      extendedFor,
+      shortRecovery,
+      periods,
+    }),
     concurrency: scenario.concurrency,
     cluster,
     nemeses: parts.nemeses,

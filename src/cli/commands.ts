@@ -15,6 +15,7 @@ import { HOST_OPTIONS } from './options/host-options.ts';
 import { KUBERNETES_OPTIONS } from './options/kubernetes-options.ts';
 import type { OptionSpecs } from './options/option.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './options/scenario-options.ts';
+import { TRANSFER_GROUPS } from './options/transfer-options.ts';
 import { bisect, debug, explain, keep, shrink } from './rca-commands.ts';
 import { merge, suite } from './suite-commands.ts';
 
@@ -191,8 +192,9 @@ ${EXIT_CODES}`,
 const replay: CommandSpec = {
   name: 'replay',
   stopsGracefully: true,
-  positionals: { run: RUN_DOC },
-  summary: 'Replay a stored run from its plan, and compare',
+  positionals: { run: `${RUN_DOC}; with --on, also a shrunk.json or a regression` },
+  summary: 'Replay a stored run, or try a simulated failure for real',
+  common: ['save', 'on', 'test-count', 'form', 'results', 'module', 'runs', 'json'],
   groups: {
     'Replay:': {
       save: { doc: 'Store the replayed run too, with its report' },
@@ -200,6 +202,7 @@ const replay: CommandSpec = {
       ...MODULE_OPTION,
       ...RUNS_OPTION,
     },
+    ...TRANSFER_GROUPS,
     'General:': GENERAL_OPTIONS,
   },
   epilogue: `Examples:
@@ -207,6 +210,8 @@ const replay: CommandSpec = {
       the same operations and faults at the same instants: in the simulator, the same trace hash
   faultline replay runs/20260101T120000.000Z-raft-register-seed7 --save
       after a change to your system: does it still fail, and how?
+  faultline replay latest --on docker
+      does the simulated failure happen for real? If no run fails, the verdict is unknown
 
 ${EXIT_CODES}`,
   load: async () => (await import('./commands/replay.ts')).replay,

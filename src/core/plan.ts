@@ -5,7 +5,7 @@
  */
 import { type Context, NEMESIS_THREAD, type ThreadId } from './context.ts';
 import { FaultlineError } from './errors.ts';
-import type { GeneratorLike } from './generator.ts';
+import type { GeneratorLike, PlannedOp } from './generator.ts';
 import { Combinator, type NoStep, type Step } from './generators/combinator.ts';
 import { plannedOp } from './generators/planned-op.ts';
 import type { History } from './history/history.ts';
@@ -92,7 +92,13 @@ class Timetable {
   }
 }
 
-class PlanGenerator extends Combinator {
+/** The rest of a plan, for a caller that has a clock of its own. */
+export interface PlanCursor {
+  /** Like `Generator.op`, at this time of the plan. */
+  opAt(timeNs: number, context: Context): readonly [PlannedOp, PlanCursor & Combinator] | NoStep;
+}
+
+class PlanGenerator extends Combinator implements PlanCursor {
   readonly #table: Timetable;
   /** Next operation of each thread, by thread number plus one. */
   readonly #heads: Int32Array;
@@ -107,16 +113,20 @@ class PlanGenerator extends Combinator {
   }
 
   op(context: Context): Step | NoStep {
+    return this.opAt(context.timeNs, context);
+  }
+
+  opAt(timeNs: number, context: Context): readonly [PlannedOp, PlanGenerator] | NoStep {
     const { ops, endNs } = this.#table;
-    if (this.#cursor === ops.length) return endNs > context.timeNs ? endNs : null;
+    if (this.#cursor === ops.length) return endNs > timeNs ? endNs : null;
     this.#checkThreads(context);
     // Usually the earliest operation; if its thread is busy, the earliest on a free thread.
     const isOnTime = context.isFree(ops[this.#cursor]!.thread);
     const index = isOnTime ? this.#cursor : this.#earliestFree(context);
     if (index === END) return 'pending';
     const op = ops[index]!;
-    if (op.timeNs > context.timeNs) return op.timeNs;
-    return [plannedOp(op, { thread: op.thread, timeNs: context.timeNs }), this.#without(index)];
+    if (op.timeNs > timeNs) return op.timeNs;
+    return [plannedOp(op, { thread: op.thread, timeNs }), this.#without(index)];
   }
 
   update(): Combinator {
@@ -175,7 +185,10 @@ function isDone(index: number, head: number): boolean {
  * thread is free. The operations of one thread keep their order. Lasts until the end of the recorded run.
  */
 export function planGenerator(plan: Plan): GeneratorLike {
-  if (plan.ops.length === 0 && plan.endNs === undefined) return null;
+  return plan.ops.length === 0 && plan.endNs === undefined ? null : planCursor(plan);
+}
+
+export function planCursor(plan: Plan): PlanCursor & Combinator {
   plan.ops.forEach(checkPlanOp);
   const table = new Timetable(plan);
   return new PlanGenerator(table, table.firsts, 0);

@@ -25,6 +25,10 @@ export interface RecoveryPeriod {
   readonly hasFinalReads?: true;
 }
 
+/** The forms in which a simulated failure runs on a real deployment; see `engine/transfer/forms.ts`. */
+export const TRANSFER_FORMS = ['plan', 'faults', 'scenario'] as const;
+export type TransferForm = (typeof TRANSFER_FORMS)[number];
+
 export interface Scenario extends KeyPoolOptions {
   /** Name of a bundled target, or path of a module. */
   readonly target: string;
@@ -118,6 +122,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly seed: number;
   /** The reproduction file that is being replayed. */
   readonly file?: string;
+  /** Set by `replay --on`: the path of the simulated failure, and the form in which it runs. */
+  readonly transfer?: { readonly source: string; readonly form: TransferForm };
   /** Re-seeding points: the branches of a guided soak, and those of `shrink` and `explain`. */
   readonly forks?: readonly Fork[];
   /** Limits the `wait` of a described client for missing effects; set only while a run is being shrunk. */

@@ -18,7 +18,7 @@ import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 import { lackingCapabilities } from '../run/lacking-capabilities.ts';
 import { maskOf } from '../run/mask.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
-import { run } from '../run.ts';
+import { type RunRequest, run } from '../run.ts';
 import { FILES, latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
 import { RunWriter } from '../store/run-writer.ts';
 import { storedText } from '../store/stored-json.ts';
@@ -42,7 +42,7 @@ export interface Recording {
   readonly verify?: boolean;
 }
 
-export interface RecordingRequest extends Recording {
+export interface RecordingRequest extends Recording, Pick<RunRequest, 'planUse'> {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
@@ -121,6 +121,7 @@ async function record(
   let cluster: Cluster | undefined;
   const outcome = await run({
     ...request,
+    ...(given.planUse && { planUse: given.planUse }),
     inherited,
     recorder,
     longerRecoveries,

@@ -127,7 +127,7 @@ export function shortened({ scenario, plan }: Shrunk): Scenario {
 }
 
 /** Shrinking removes the threads that the plan does not use. */
-function withClientsOnAllNodes(scenario: Scenario): Scenario {
+export function withClientsOnAllNodes(scenario: Scenario): Scenario {
   const nodes = scenario.clientNodes?.length ?? scenario.nodes;
   return { ...scenario, concurrency: Math.max(scenario.concurrency, THREADS_PER_NODE * nodes) };
 }

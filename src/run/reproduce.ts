@@ -10,6 +10,7 @@ import { DEFAULTS, defaultIntervalS, defaultRecoveryS } from './resolve.ts';
 
 /** A command line for a shell. */
 export function reproduceCommand(scenario: Scenario): string {
+  if (scenario.transfer !== undefined) return transferCommand(scenario, scenario.transfer);
   if (scenario.file !== undefined)
     return ['npx', '--no-install', 'faultline', 'test', quoted(scenario.file)].join(' ');
   const words = ['npx', '--no-install', 'faultline', 'test', scenario.target];
@@ -55,10 +56,26 @@ export function reproduceCommand(scenario: Scenario): string {
   if (scenario.invariants === false) words.push('--no-invariants');
   option('seed', scenario.seed);
   option('branch', (scenario.forks ?? []).map(({ atNs, seed }) => `${atNs / 1e9}:${seed}`).join(','));
-  option('context', scenario.kubernetes?.context ?? '');
-  option('agent-image', scenario.kubernetes?.agentImage ?? '');
-  option('namespace-labels', pairs(scenario.kubernetes?.namespaceLabels ?? {}));
-  return [...words, ...hostWords(scenario.hosts)].map(quoted).join(' ');
+  return [...words, ...clusterWords(scenario), ...hostWords(scenario.hosts)].map(quoted).join(' ');
+}
+
+function transferCommand(scenario: Scenario, { source, form }: NonNullable<Scenario['transfer']>): string {
+  const { on, hosts, startTimeoutS } = scenario;
+  const options = { on, form, nodes: hosts?.names.join(','), 'start-timeout': startTimeoutS?.toString() };
+  const words = [source, ...optionWords(options), ...clusterWords(scenario), ...hostWords(hosts)];
+  return `npx --no-install faultline replay ${words.map(quoted).join(' ')}`;
+}
+
+function optionWords(options: Readonly<Record<string, string | undefined>>): string[] {
+  return Object.entries(options).flatMap(([name, value]) => (value ? [`--${name}`, value] : []));
+}
+
+function clusterWords({ kubernetes }: Scenario): string[] {
+  return optionWords({
+    context: kubernetes?.context,
+    'agent-image': kubernetes?.agentImage,
+    'namespace-labels': pairs(kubernetes?.namespaceLabels ?? {}),
+  });
 }
 
 function pairs(options: Readonly<Record<string, unknown>>): string {
@@ -84,7 +101,7 @@ function hostWords(hosts: Hosts | undefined): string[] {
   };
   const flags = { sudo, 'no-strict-host-key-checking': trustAnyone };
   return [
-    ...Object.entries(valued).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])),
+    ...optionWords(valued),
     ...Object.entries(flags).flatMap(([name, isGiven]) => (isGiven === true ? [`--${name}`] : [])),
   ];
 }

@@ -31,6 +31,7 @@ import { isDistortion } from './adaptive/kinds.ts';
 import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { briefFaults } from './brief-faults.ts';
+import { repeatedFaults } from './elastic-plan.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
@@ -60,7 +61,8 @@ export interface LiveRun {
   readonly periods?: RecoveryPeriods;
 }
 
-export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): GeneratorLike {
+/** The faults of a `pattern` replace those that the nemeses would generate. */
+export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, pattern?: Plan): GeneratorLike {
   const scenario = withFirstRecovery(extended);
   const { history, triggers, activity, periods = new RecoveryPeriods(extended) } = live;
   const { nemeses, workload } = parts;
@@ -90,7 +92,14 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): Gen
     ? new Activity(history, scenario.clientNodes ?? parts.nodes, scenario.concurrency)
     : undefined;
   const faults = (startNs: number) =>
-    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs));
+    onNemesis(
+      pattern
+        ? concat(
+            repeatedFaults(pattern, startNs + scenario.timeLimitS * NS_PER_S),
+            healing({ nemeses, optionsOf }),
+          )
+        : faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs),
+    );
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions()), { ...live, periods }),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
@@ -99,7 +108,7 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): Gen
     waitsForHeals: isRealTime || traitsOf(target).isExternal || scenario.schedule !== undefined,
     short: recoveryS > 0 ? live.shortRecovery : undefined,
     // A schedule file lists exactly the faults that the user wants.
-    required: scenario.schedule === undefined ? nemeses : [],
+    required: (scenario.schedule ?? pattern) === undefined ? nemeses : [],
     faultMsMin: (1000 * attemptSOf(scenario)) / 2,
     makeUpFault: (nemesis, nowNs) => {
       live.extendedFor?.add(nemesis.name);

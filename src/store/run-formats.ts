@@ -17,7 +17,7 @@ import {
 } from '../core/limits.ts';
 import type { Plan } from '../core/plan.ts';
 import { FAMILIES, type Reproduction } from '../core/reproduction.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { type Scenario, TRANSFER_FORMS } from '../core/scenario.ts';
 import { finiteNumber, inRange, integerFrom, text } from '../core/schema.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { KEY_DISTRIBUTIONS } from '../core/workload.ts';
@@ -117,6 +117,7 @@ const scenario = v.object({
   loadDelayS: v.optional(inRange(SCENARIO_RANGES.recoveryS)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   testsFirstStart: v.optional(v.boolean()),
+  transfer: v.optional(v.object({ source: string, form: v.picklist(TRANSFER_FORMS) })),
   nativeFallbacks: v.optional(v.array(v.object({ nodes: strings, reason: string }))),
   schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
   on: text,

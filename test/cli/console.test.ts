@@ -57,7 +57,7 @@ it('wraps the failures of test and explain, and leaves their commands whole', as
   for (const { stdout, stderr, exitCode } of outputs) {
     expect(exitCode).toBe(1);
     const long = `${stdout}\n${stderr}`.split('\n').filter(({ length }) => length > 200);
-    expect(long.filter((line) => !/^(next|run|report) /.test(line))).toEqual([]);
+    expect(long.filter((line) => !/^(for real|next|run|report) /.test(line))).toEqual([]);
     expect(stdout).toMatch(/word\n +word/);
     const [, file] = /^next +npx --no-install faultline \w+ (\S+)( --.*)?\n(run|report) /m.exec(stdout)!;
     expect(file).toContain(directory);

@@ -34,7 +34,12 @@ function expectToOpenWithConclusion(stdout: string, run: string): void {
   const conclusion = causeIn(run).conclusion.join(' ');
   expect(conclusion).toMatch(/\w.*\.$/);
   expect(unwrapped(stdout.replace(/^INVALID.*\n/, '')).slice(0, conclusion.length)).toBe(conclusion);
-  expect(stdout.split('\n').slice(-3)).toEqual([
+  expect(
+    stdout
+      .replace(/^for real .*\n/m, '')
+      .split('\n')
+      .slice(-3),
+  ).toEqual([
     '',
     expect.stringMatching(/^\w+ +npx --no-install faultline /),
     expect.stringMatching(`^report +${run}/report.html$`),
@@ -77,6 +82,7 @@ it('explain stores its conclusion before any experiment, and says nothing about 
   expect(early.report).toContain('Shrunk to');
   expect(cause.findings).not.toEqual([]);
   expectToOpenWithConclusion(stdout, run);
+  expect(stdout).toContain(`for real      npx --no-install faultline replay ${run} --on local\n`);
   expect(stdout).not.toMatch(/suspect|.{201}/i);
 
   const again = await user.runHere(`explain ${run}`, { jobMs, interruptMs: 1000 });

@@ -9,6 +9,7 @@ import { storeCause } from '../../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
+import { suggestedDeployment } from '../../engine/transfer/needs.ts';
 import { readExplainedRun } from '../../store/explained-run.ts';
 import { readRun } from '../../store/stored-run.ts';
 import {
@@ -42,7 +43,10 @@ export const explain: Command = async (options, session) => {
   if (!(await isDeterministic(request.stored, contextOf(session))))
     return explainReal(request, runsDirOf(options), session);
   const explained = await explainSimulated(request, session);
-  session.terminal.print(closingLines(explained, request));
+  const { shrinking } = explained;
+  const on = shrinking && (await suggestedDeployment(shrinking.smallest, contextOf(session).catalog));
+  const forReal = on ? [commandLine('replay', request.stored.dir, ['--on', on], 'for real')] : [];
+  session.terminal.print(closingLines(explained, request, forReal));
   return { exitCode: EXIT.invalid, json: jsonOf(explained, request) };
 };
 
@@ -77,11 +81,15 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
   return explained;
 }
 
-function closingLines({ shrinking, report, cutoff }: Explained, request: ShrinkRequest): string[] {
+function closingLines(
+  { shrinking, report, cutoff }: Explained,
+  request: ShrinkRequest,
+  others: readonly string[] = [],
+): string[] {
   const next = shrinking?.isMinimal
     ? commandLine('keep', shrinking.file)
     : resumeLine('explain', request, cutoff);
-  return [...cutoffLines(cutoff), next, ...pipeLines(request.stored.scenario), reportLine(report)];
+  return [...cutoffLines(cutoff), ...others, next, ...pipeLines(request.stored.scenario), reportLine(report)];
 }
 
 function jsonOf({ cause, report, shrinking, cutoff }: Explained, { stored, anomaly }: ShrinkRequest) {

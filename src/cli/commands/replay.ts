@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { BadInputError } from '../../core/errors.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import { replay as replayRun } from '../../engine/replay.ts';
 import { FILES } from '../../store/run-directory.ts';
@@ -12,9 +13,15 @@ import { runJson } from '../../text/run-json.ts';
 import type { Command } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { runsDirOf, storedRun, withModules } from '../options/inputs.ts';
+import { TRANSFER_GROUPS } from '../options/transfer-options.ts';
 import { endingLines } from '../run-ending.ts';
 
 export const replay: Command = async (options, session) => {
+  if (options.has('on')) return (await import('./replay-on.ts')).replayOn(options, session);
+  const misplaced = Object.values(TRANSFER_GROUPS)
+    .flatMap(Object.keys)
+    .find((name) => options.has(name));
+  if (misplaced !== undefined) throw new BadInputError('bad-option', `--${misplaced} applies only with --on`);
   const { terminal } = session;
   const stored = withModules(storedRun(options, 'replay'), options, terminal);
   const request = { stored, runsDir: runsDirOf(options), save: options.flag('save') };

@@ -79,7 +79,12 @@ export function locationLine({ dir, report }: Pick<RecordedRun, 'dir' | 'report'
 }
 
 /** The line that suggests running a command of faultline on a run or a file. */
-export function commandLine(command: string, file: string, options: readonly string[] = []): string {
+export function commandLine(
+  command: string,
+  file: string,
+  options: readonly string[] = [],
+  label = 'next',
+): string {
   const args = [displayPath(file), ...options].map((arg) => quoted(arg));
-  return labelled('next', `npx --no-install faultline ${command} ${args.join(' ')}`);
+  return labelled(label, `npx --no-install faultline ${command} ${args.join(' ')}`);
 }
