@@ -10,8 +10,15 @@ import { EXIT } from '../../src/core/verdict/verdict.ts';
 import { PROJECT } from '../paths.ts';
 import type { Bench, Row } from './main.ts';
 import { CASES, type Case, readCases, type Version } from './published-bugs/case.ts';
-import { type Commands, hasSignature, type SoakOutput, searchResult } from './published-bugs/counting.ts';
+import {
+  type Commands,
+  hasSignature,
+  type Measurement,
+  type SoakOutput,
+  searchResult,
+} from './published-bugs/counting.ts';
 import { installedDirectory } from './published-bugs/install.ts';
+import { measureComposeSoak, measureTransfer } from './published-bugs/real-deployments.ts';
 import { storedSoakPrefix } from './published-bugs/stored-soak.ts';
 import { runMetered } from './shared/metered-command.ts';
 import { selected } from './shared/parts.ts';
@@ -20,6 +27,12 @@ import { cached, summaryOf } from './shared/resumable.ts';
 const BUDGET_S = integerVariable('FAULTLINE_BUDGET', 90, 1);
 const FIRST_SEED = integerVariable('FAULTLINE_FIRST_SEED', 0, 0);
 const FIXED_SEEDS = integerVariable('FAULTLINE_SEEDS', 50, 1);
+const COMPOSE_LIMITS = { budgetS: integerVariable('FAULTLINE_BUDGET', 300, 1), firstSeed: FIRST_SEED };
+const TRANSFER = {
+  on: process.env.FAULTLINE_ON ?? 'netns',
+  count: integerVariable('FAULTLINE_REAL_RUNS', 3, 1),
+  shrunkRuns: process.env.FAULTLINE_SHRUNK,
+};
 const TARGET = ['./target.yaml', '--on', 'sim'];
 const RESULTS = 'published-bugs/results';
 /** Only the budget or a failure ends a search. */
@@ -31,13 +44,7 @@ interface Build {
   readonly isBaseline: boolean;
 }
 
-interface Measurement {
-  readonly figures: Row['figures'];
-  /** The failures behind the figures. */
-  readonly notes: readonly string[];
-}
-
-type Measure = (bug: Case, commands: Commands) => Promise<Measurement>;
+type Measure = (bug: Case, commands: Required<Commands>) => Promise<Measurement>;
 
 function integerVariable(name: string, fallback: number, min: number): number {
   const value = Number(process.env[name] ?? fallback);
@@ -63,7 +70,7 @@ function soakArguments(firstSeed: number, count: number): string[] {
 }
 
 /** Each command runs in the directory of its version, so that one reproduce command fits both versions. */
-function caseCommands(bug: Case, { root, isBaseline }: Build): Commands {
+function caseCommands(bug: Case, { root, isBaseline }: Build): Required<Commands> {
   async function output<T>(version: Version, args: readonly string[], budgetS?: number): Promise<T> {
     const cwd = await installedDirectory(bug, version);
     const runs = mkdtempSync(path.join(tmpdir(), 'faultline-published-'));
@@ -122,7 +129,7 @@ async function measureSearch({ signature }: Case, commands: Commands): Promise<M
   };
 }
 
-async function measureFixedVersion(_bug: Case, commands: Commands): Promise<Measurement> {
+async function measureFixedVersion(_bug: Case, commands: Required<Commands>): Promise<Measurement> {
   const { seeds, cpuS } = await commands.soakFixed(FIXED_SEEDS);
   const notValid = seeds.filter(({ valid }) => valid !== true);
   const invalid = notValid.filter(({ valid }) => valid === false).length;
@@ -134,7 +141,7 @@ async function measureFixedVersion(_bug: Case, commands: Commands): Promise<Meas
 }
 
 /** A stored result is reused only for the same build, case and limits. */
-function inputDigest(bug: Case, root: string, limits: readonly number[]): string {
+function inputDigest(bug: Case, root: string, limits: readonly unknown[]): string {
   const entries = readdirSync(path.join(CASES, bug.name), { recursive: true, withFileTypes: true });
   const files = entries
     .filter((entry) => entry.isFile())
@@ -149,7 +156,7 @@ function inputDigest(bug: Case, root: string, limits: readonly number[]): string
 async function partRows(
   part: string,
   measure: Measure,
-  limits: readonly number[],
+  limits: readonly unknown[],
   builds: readonly Build[],
 ): Promise<Row[]> {
   const bugs = readCases(process.env.FAULTLINE_ROWS);
@@ -184,12 +191,17 @@ const PARTS = {
   aimed: (): Promise<Row[]> => partRows('aimed', measureAimedRuns, [], CURRENT_BUILDS),
   search: (): Promise<Row[]> => partRows('search', measureSearch, [BUDGET_S], BUILDS),
   fixed: (): Promise<Row[]> => partRows('fixed', measureFixedVersion, [FIXED_SEEDS], CURRENT_BUILDS),
+  compose: (): Promise<Row[]> =>
+    partRows('compose', (bug) => measureComposeSoak(bug, COMPOSE_LIMITS), [COMPOSE_LIMITS], CURRENT_BUILDS),
+  transfer: (): Promise<Row[]> =>
+    partRows('transfer', (bug) => measureTransfer(bug, TRANSFER), [TRANSFER], CURRENT_BUILDS),
 };
 
 const bench: Bench = {
   about:
     `Published bugs: an aimed run of both versions, a default soak of the affected version for up to ` +
-    `${BUDGET_S} CPU seconds, and ${FIXED_SEEDS} seeds of the fixed version.`,
+    `${BUDGET_S} CPU seconds, and ${FIXED_SEEDS} seeds of the fixed version. In real time: a soak on ` +
+    `Compose for up to ${COMPOSE_LIMITS.budgetS} s, and ${TRANSFER.count} runs of a failure on ${TRANSFER.on}.`,
   async measure() {
     const rows: Row[] = [];
     for (const part of selected(PARTS)) rows.push(...(await part()));

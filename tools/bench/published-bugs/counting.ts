@@ -1,5 +1,6 @@
 /** Decides whether a soak has found a published bug, and not some failure that the fix leaves in place. */
 import { wordsOf } from '../../../src/core/escaping/shell-word.ts';
+import type { Row } from '../main.ts';
 import type { Signature, Version } from './case.ts';
 
 /** The fields of `test --json`, and of a seed of `soak --json`, that the benchmark reads. */
@@ -21,7 +22,13 @@ export interface Commands {
   /** Stops at the end of the budget, or at the first failure unless `keepsGoing` is set. */
   soakAffected(firstSeed: number, budgetS: number, keepsGoing: boolean): Promise<SoakOutput>;
   /** Runs the benchmark's first `count` seeds, and continues after failures. */
-  soakFixed(count: number): Promise<SoakOutput>;
+  soakFixed?(count: number): Promise<SoakOutput>;
+}
+
+export interface Measurement {
+  readonly figures: Row['figures'];
+  /** The failures behind the figures. */
+  readonly notes: readonly string[];
 }
 
 export interface SearchResult {
@@ -55,8 +62,8 @@ async function failsWhenFixed(
   const words = wordsOf(failure.reproduce);
   const rerun = await commands.test('fixed', words.slice(words.indexOf('test') + 1));
   if (hasSignature(rerun, signature)) return true;
-  const soak = await commands.soakFixed(seeds);
-  return soak.seeds.some((seed) => hasSignature(seed, signature));
+  const soak = await commands.soakFixed?.(seeds);
+  return soak?.seeds.some((seed) => hasSignature(seed, signature)) ?? false;
 }
 
 /**
@@ -85,6 +92,8 @@ export async function searchResult(
     if (isTheBug) return { reproduce: suspect.reproduce, cpuS, seeds, otherFailures };
     // No failure can count once the fixed version has shown the signature.
     if (suspect !== undefined) break;
+    // A real soak ends early if no further seed fits into its budget.
+    if (failures.length === 0) break;
   }
   return { cpuS, seeds, otherFailures };
 }
