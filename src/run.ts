@@ -42,6 +42,7 @@ import type { Reasoned } from './core/verdict/reason.ts';
 import type { RunEvidence } from './core/verdict/run-evidence.ts';
 import type { Counts } from './core/verdict/run-result.ts';
 import type { CheckResult } from './core/verdict/verdict.ts';
+import type { RunSeries } from './deployments/run-series.ts';
 import { Activity } from './run/adaptive/activity.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
@@ -67,6 +68,7 @@ import {
 } from './run/cluster-results.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { elasticPlan } from './run/elastic-plan.ts';
+import { FittedRate } from './run/fitted-rate.ts';
 import { freeCheckResults } from './run/free-checks.ts';
 import {
   type LearningReports,
@@ -129,6 +131,8 @@ export interface RunRequest extends LearningReports {
   onExtend?(soFar: RunOutcome): void;
   /** Retain each trace entry, to compare two runs. */
   readonly recordTrace?: boolean;
+  /** Set if further real runs follow this one. */
+  readonly series?: RunSeries | undefined;
   /** Ends the run early; it is still healed and checked. */
   readonly signal?: AbortSignal;
   /** Reports slow steps before the workload starts. */
@@ -264,7 +268,7 @@ function checkRequest(request: RunRequest, catalog: Catalog, mask: EnvironmentMa
   const onPhase = (doing: string): void => request.onPhase?.(`checking the client: ${doing}`);
   const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
     startCluster(
-      { scenario, onPhase, ...(request.signal && { signal: request.signal }) },
+      { scenario, onPhase, series: request.series, ...(request.signal && { signal: request.signal }) },
       calm,
       () => {},
       userErrors,
@@ -320,6 +324,10 @@ async function runAssembled(
   request.onCluster?.(cluster);
   const eventCount = parts.deployment.deterministic ? () => cluster.trace?.length ?? 0 : undefined;
   const shortRecovery = given.shortRecovery && new ShortRecovery(withFirstRecovery(given), eventCount);
+  const fittedRate =
+    given.fitsRate && plan === undefined
+      ? new FittedRate(given.rate, () => cluster.isSaturated === true)
+      : undefined;
   const periods = new RecoveryPeriods(given, (hasFinalReads) => {
     if (!extension) return undefined;
     const decide = (): RecoveryPeriod | undefined => nextPeriod(stage, extension, logs, hasFinalReads);
@@ -332,6 +340,7 @@ async function runAssembled(
     history,
     activity,
     shortRecovery,
+    fittedRate,
     periods,
     userErrors,
     mask,
@@ -358,6 +367,7 @@ async function runAssembled(
     ...(request.signal?.aborted && { interrupted: true }),
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),
     ...(starved.length > 0 && { starved }),
+    ...(fittedRate?.lowered !== undefined && { fittedRate: fittedRate.lowered }),
     ...(egress !== undefined && { egress }),
     ...(undecodedLinks.length > 0 && { undecodedLinks }),
     ...(lastWords.length > 0 && { lastWords }),
@@ -572,6 +582,7 @@ async function startCluster(
     selectedNodes: parts.eligibleNodes ?? undefined,
     loadMs: loadMsOf(withFirstRecovery(scenario)),
     recordTrace: request.recordTrace ?? false,
+    series: request.series,
     runDir: recorder?.dir ?? '',
     onLog,
     onUserError: (thrown) => userErrors.recordUncaught(thrown),
@@ -590,6 +601,7 @@ interface Stage {
   readonly history: History;
   readonly activity: Activity | undefined;
   readonly shortRecovery: ShortRecovery | undefined;
+  readonly fittedRate: FittedRate | undefined;
   readonly periods: RecoveryPeriods;
   readonly userErrors: UserErrors;
   readonly mask: EnvironmentMask;
@@ -613,6 +625,7 @@ async function drive({
   history,
   activity,
   shortRecovery,
+  fittedRate,
   periods,
   userErrors,
   mask,
@@ -628,6 +641,7 @@ async function drive({
       activity,
       extendedFor,
       shortRecovery,
+      fittedRate,
       periods,
     }),
     concurrency: scenario.concurrency,
@@ -645,6 +659,7 @@ async function drive({
       const shown = mayQuote && op.type !== 'invoke' ? mask.messages(op) : op;
       const index = history.append(shown);
       if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;
+      if (op.process !== 'nemesis' && op.type === 'invoke') fittedRate?.onInvocation(op.timeNs);
       cluster.observe?.(op);
       op.index = index;
       recorder?.op(shown === op ? op : { ...shown, index });

@@ -474,6 +474,8 @@ export interface Cluster {
   readonly heldUp?: string | undefined;
   /** The periods in which other programs starved a real run of CPU. Complete once the cluster is closed. */
   readonly starved?: readonly TimeSpan[];
+  /** Whether the machine of a real run has just had too little CPU for the load. */
+  readonly isSaturated?: boolean;
   /** See `RunEvidence.egress`. Complete once the cluster is closed. */
   readonly egress?: EgressEvidence | undefined;
   /** See `RunEvidence.undecodedLinks`. */

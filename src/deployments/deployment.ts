@@ -20,6 +20,7 @@ import type { WhatIf } from '../core/what-if.ts';
 import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
 import type { LearnedResources } from '../target/resource-description.ts';
 import type { Bug } from '../target/target.ts';
+import type { RunSeries } from './run-series.ts';
 
 export interface ClusterSpec {
   readonly target: LoadedTarget;
@@ -93,6 +94,8 @@ export interface ClusterSpec {
   readonly recordTrace?: boolean;
   /** Directory for data and logs of this run, for deployments that need one. */
   readonly runDir: string;
+  /** Set if further real runs follow this one. */
+  readonly series?: RunSeries | undefined;
   /** Receives each line that a node logs, as it comes. */
   readonly onLog: (line: LogLine) => void;
   /** Receives the uncaught errors of clients that run in the simulator. */

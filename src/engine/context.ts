@@ -5,8 +5,10 @@
 
 import { Catalog } from '../catalog.ts';
 import type { LogLine } from '../core/cluster.ts';
+import { messageOf } from '../core/errors.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import { RunSeries } from '../deployments/run-series.ts';
 import type { Progress } from '../run.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { WorkerLauncher } from './pool/launcher.ts';
@@ -20,6 +22,8 @@ export interface Context {
   readonly clock: BudgetClock;
   /** Starts the workers that run seeds, trials and variants. Default: child processes. */
   readonly launcher?: WorkerLauncher | undefined;
+  /** Set by `inSeries`. */
+  readonly series?: RunSeries;
   /** Registers a last cleanup for a forced exit. Returns a function that unregisters it. */
   onForcedExit(cleanup: () => void | Promise<void>): () => void;
 }
@@ -82,6 +86,19 @@ export interface ShrinkTracker {
 export function inStep<T>(activity: string, { observer }: Context, step: () => Promise<T>): Promise<T> {
   const tracker = observer.trackStep(activity);
   return step().finally(() => tracker.end());
+}
+
+/** The real runs that `work` records share their builds and containers. Those runs must not overlap. */
+export async function inSeries<T>(context: Context, work: (context: Context) => Promise<T>): Promise<T> {
+  const series = new RunSeries();
+  try {
+    return await work({ ...context, series });
+  } finally {
+    // A failed removal must not cost the runs their verdicts.
+    await series.close().catch((error: unknown) => {
+      context.observer.note(`faultline: ${messageOf(error)}; "faultline heal" removes what is left`);
+    });
+  }
 }
 
 const ignore = (): void => {};

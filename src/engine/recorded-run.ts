@@ -124,6 +124,7 @@ async function record(
     ...(given.planUse && { planUse: given.planUse }),
     inherited,
     recorder,
+    series: context.series,
     longerRecoveries,
     recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
     onCluster(started) {

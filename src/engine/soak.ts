@@ -213,7 +213,8 @@ async function planSoak(
   };
   const isGuided = open === 'sampled' && search !== 'random';
   if (deployment.deterministic !== true) {
-    if ((workers ?? 1) <= 1) return { subject, execution: { kind: 'recorded', recording }, isGuided };
+    if ((workers ?? 1) <= 1)
+      return { subject, execution: { kind: 'recorded', recording, isSeries: seeds > 1 }, isGuided };
     throw new BadInputError(
       'bad-option',
       `--jobs must be 1 on ${on}: concurrent real runs disturb each other`,

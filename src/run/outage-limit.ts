@@ -1,46 +1,84 @@
 /**
- * Keeps independent nemeses from holding a real system down. Each of them has a fault active about half of
- * the time, so together they seldom leave a gap that is long enough for a restart and an election. A system
- * that is down shows no anomaly, and unlike in the simulator its outage takes real time.
+ * Keeps nemeses from holding a real system down. Each of them has a fault active about half of the time, so
+ * they seldom leave a gap that is long enough for a restart and an election. A system that is down shows no
+ * anomaly, and unlike in the simulator its outage takes real time.
  *
- * Once the outages have used up their share of the round, all faults are healed. The nemeses start again
- * when the system has served for as long as it was down.
+ * Downtime builds up a debt, which service pays off. When the debt reaches its limit, all faults are healed.
+ * The nemeses start again when the debt is paid.
  */
 import type { Context } from '../core/context.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { GeneratorEvent, GeneratorLike } from '../core/generator.ts';
 import type { Stretch } from '../core/generators/between.ts';
 import { Combinator, isStep, type NoStep, type Step, sooner } from '../core/generators/combinator.ts';
 import { lift } from '../core/generators/lift.ts';
+import { type Activity, OUTAGE_NS_MIN } from './adaptive/activity.ts';
+import { ofKind } from './adaptive/kinds.ts';
 
-/** The first outage may last this share of the round, so that a slow failover can finish. */
-const FIRST_OUTAGE_RATIO = 0.2;
-/** Any outage may last this long, or a nemesis interval. */
-const OUTAGE_NS_MIN = 2e9;
+/** The first limit is this share of the round, so that a slow failover can finish. */
+const FIRST_LIMIT = { ratio: 0.2, nsMax: 30e9 } as const;
+/** Every limit is at least this long, and at least a nemesis interval. */
+const LIMIT_NS_MIN = 2e9;
+/** The seconds of service that pay for one second of downtime. The system is then up for 60% of the time. */
+const SERVICE_PER_OUTAGE = 1.5;
 const POLL_NS = 100e6;
 
 export interface OutageLimitOptions {
   readonly round: Stretch;
   readonly intervalNs: number;
-  /** Since when updates have been failing or waiting, or infinity. */
-  unservedSinceNs(): number;
+  readonly service: Activity;
   /** The faults of all nemeses, for a system that has none. */
   faultsFrom(beginNs: number): GeneratorLike;
   healing(): GeneratorLike;
+}
+
+/** All states of the generator share this object, because an outage is no event of a nemesis. */
+class OutageDebt {
+  readonly #service: Activity;
+  #countedOutages = 0;
+  /** When the debt of the past outages is paid, if the system serves until then. */
+  #paidNs = 0;
+  readonly #firstFaultNs: number;
+
+  /** A slow start is not the nemeses' doing, so the time before the first fault is free. */
+  constructor(service: Activity, firstFaultNs: number) {
+    this.#service = service;
+    this.#firstFaultNs = firstFaultNs;
+  }
+
+  /** When the debt would be paid, if the system served from now on. */
+  paidNs(nowNs: number): number {
+    const { outages, unservedSinceNs } = this.#service.refresh();
+    for (; this.#countedOutages < outages.length; this.#countedOutages++) {
+      const { fromNs, untilNs } = outages[this.#countedOutages]!;
+      this.#paidNs = this.#paidAfter(fromNs, untilNs);
+    }
+    return nowNs - unservedSinceNs > OUTAGE_NS_MIN ? this.#paidAfter(unservedSinceNs, nowNs) : this.#paidNs;
+  }
+
+  #paidAfter(fromNs: number, untilNs: number): number {
+    const beginNs = Math.max(fromNs, this.#firstFaultNs);
+    return Math.max(this.#paidNs, beginNs) + (1 + SERVICE_PER_OUTAGE) * Math.max(0, untilNs - beginNs);
+  }
 }
 
 interface Injecting {
   readonly stage: 'injecting';
   readonly inner: Combinator | null;
   readonly limitNs: number;
-  /** Infinity until the first fault. A slow start is not the nemeses' doing. */
-  readonly firstFaultNs: number;
+  /** Undefined until the first fault. */
+  readonly debt?: OutageDebt;
 }
 
 interface Healing {
   readonly stage: 'healing';
   readonly inner: Combinator | null;
-  /** All states of one outage share this object, because the end of an outage is no event of a nemesis. */
-  readonly outage: { readonly beginNs: number; endNs?: number };
+  readonly debt: OutageDebt;
+  /**
+   * All states of one heal share this object. The time to resume is fixed at the first served update, or a
+   * system that is merely slow would never get another fault.
+   */
+  readonly rest: { readonly beginNs: number; resumeNs?: number };
 }
 
 class OutageLimit extends Combinator {
@@ -63,26 +101,26 @@ class OutageLimit extends Combinator {
   }
 
   #inject(state: Injecting, context: Context): Step | NoStep {
-    const beginNs = Math.max(this.#options.unservedSinceNs(), state.firstFaultNs);
-    if (context.timeNs - beginNs >= state.limitNs)
-      return this.#heal(
-        { stage: 'healing', inner: lift(this.#options.healing()), outage: { beginNs } },
-        context,
-      );
+    const { timeNs } = context;
+    const { debt, limitNs } = state;
+    if (debt !== undefined && debt.paidNs(timeNs) - timeNs >= SERVICE_PER_OUTAGE * limitNs) {
+      const inner = lift(this.#options.healing());
+      return this.#heal({ stage: 'healing', inner, debt, rest: { beginNs: timeNs } }, context);
+    }
     const next = state.inner?.op(context) ?? null;
     if (!isStep(next)) return next === null ? null : sooner(next, context.timeNs + POLL_NS);
-    const firstFaultNs = Math.min(state.firstFaultNs, next[0].timeNs);
-    return [next[0], this.#with({ ...state, inner: next[1], firstFaultNs })];
+    const started = debt ?? new OutageDebt(this.#options.service, next[0].timeNs);
+    return [next[0], this.#with({ ...state, inner: next[1], debt: started })];
   }
 
   #heal(state: Healing, context: Context): Step | NoStep {
-    const { unservedSinceNs, faultsFrom, intervalNs } = this.#options;
-    const { inner, outage } = state;
+    const { service, faultsFrom, intervalNs } = this.#options;
+    const { inner, debt, rest } = state;
     const next = inner?.op(context) ?? null;
     if (next !== null) return isStep(next) ? [next[0], this.#with({ ...state, inner: next[1] })] : next;
-    if (unservedSinceNs() > outage.beginNs) outage.endNs ??= context.timeNs;
-    if (outage.endNs === undefined) return context.timeNs + POLL_NS;
-    const resumeNs = 2 * outage.endNs - outage.beginNs;
+    if (service.refresh().unservedSinceNs > rest.beginNs) rest.resumeNs ??= debt.paidNs(context.timeNs);
+    const { resumeNs } = rest;
+    if (resumeNs === undefined) return context.timeNs + POLL_NS;
     // The nemeses wait for one interval by themselves.
     return this.#inject(injecting(faultsFrom(resumeNs - intervalNs), intervalNs), context);
   }
@@ -93,17 +131,21 @@ class OutageLimit extends Combinator {
 }
 
 function injecting(faults: GeneratorLike, limitNs: number): Injecting {
-  return {
-    stage: 'injecting',
-    inner: lift(faults),
-    limitNs: Math.max(limitNs, OUTAGE_NS_MIN),
-    firstFaultNs: Infinity,
-  };
+  return { stage: 'injecting', inner: lift(faults), limitNs: Math.max(limitNs, LIMIT_NS_MIN) };
+}
+
+/**
+ * A heal makes a nemesis start over. Alone, one that works through steps, members or versions is left to
+ * finish, because it takes little of the system down at a time.
+ */
+export function needsOutageLimit(nemeses: readonly Nemesis[]): boolean {
+  return nemeses.length > 1 || nemeses.some(ofKind('partition', 'kill', 'power', 'pause', 'disk-full'));
 }
 
 /** The caller ends the round, and heals what is active then. */
 export function withOutageLimit(options: OutageLimitOptions): GeneratorLike {
   const { round, intervalNs, faultsFrom } = options;
-  const limitNs = Math.max(intervalNs, FIRST_OUTAGE_RATIO * (round.endNs - round.beginNs));
+  const shareNs = Math.min(FIRST_LIMIT.ratio * (round.endNs - round.beginNs), FIRST_LIMIT.nsMax);
+  const limitNs = Math.max(intervalNs, shareNs);
   return new OutageLimit(options, injecting(faultsFrom(round.beginNs), limitNs));
 }

@@ -34,6 +34,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('nodes', scenario.hosts?.names.join(',') ?? scenario.nodes);
   option('concurrency', scenario.concurrency);
   option('rate', scenario.rate);
+  if (scenario.fitsRate === true) words.push('--fit-rate');
   option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
   option('recovery', scenario.recoveryS, defaultRecoveryS(scenario.recoverWithinS));
   option('recover-within', scenario.recoverWithinS ?? '');

@@ -28,6 +28,7 @@ import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kind
 import { resolveSettings } from '../target/resolve-settings.ts';
 import { clientNodesOf, layoutOf } from '../target/server-target.ts';
 import { checkDeployment, type TargetDeployment } from './capabilities.ts';
+import { FITTED_RATE_MIN } from './fitted-rate.ts';
 import { resolveEarlierRecoveries } from './resolve/earlier-recoveries.ts';
 import { resolveFailoverBounds } from './resolve/resolve-bounds.ts';
 import { resolveFaults } from './resolve/resolve-faults.ts';
@@ -219,6 +220,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   );
   const defaults = defaultLoadOf({ target: target.plugin, deployment }, workload.workload);
   const rate = checked('rate', input.rate ?? defaults.rate, RANGES.rate);
+  const fitsRate = !isSimulated && rate > FITTED_RATE_MIN && (input.fitsRate ?? input.rate === undefined);
   const hasLongRecovery = faults.nemeses.length > 0 && recoveryS >= DEFAULTS.recoveryS;
   const isCostly = isSimulated && runsHostPrograms(target.plugin) && rate > NATIVE_RECOVERY_RATE;
   const recoveryRate = input.recoveryRate ?? (hasLongRecovery && isCostly ? NATIVE_RECOVERY_RATE : undefined);
@@ -259,6 +261,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
       naming.clientNodes?.length ?? nodes,
     ),
     rate,
+    ...(fitsRate && { fitsRate }),
     ...(recoveryRate !== undefined && { recoveryRate: checked('recovery-rate', recoveryRate, RANGES.rate) }),
     timeLimitS,
     recoveryS,

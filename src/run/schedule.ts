@@ -32,8 +32,9 @@ import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { briefFaults } from './brief-faults.ts';
 import { repeatedFaults } from './elastic-plan.ts';
+import type { FittedRate } from './fitted-rate.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
-import { withOutageLimit } from './outage-limit.ts';
+import { needsOutageLimit, withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
 import { optionsFor, parametersOf } from './resolve/fault-parameters.ts';
 import { selectorsAmong } from './resolve/node-targets.ts';
@@ -58,6 +59,7 @@ export interface LiveRun {
   /** Receives the name of each nemesis for which the run is extended. */
   readonly extendedFor?: Set<string>;
   readonly shortRecovery?: ShortRecovery | undefined;
+  readonly fittedRate?: FittedRate | undefined;
   readonly periods?: RecoveryPeriods;
 }
 
@@ -141,17 +143,19 @@ function loadOf(scenario: Scenario, load: GeneratorLike, live: LiveRun): Generat
     const endNs = timeNs + scenario.timeLimitS * NS_PER_S;
     const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, endNs, rest, live);
     if (activity === undefined) return paceRest(load);
-    return adaptiveLoad({ activity, meanGapNs: NS_PER_S / scenario.rate, endNs, paceRest }, load, random);
+    const meanGapNs = NS_PER_S / scenario.rate;
+    return adaptiveLoad({ activity, meanGapNs, fittedRate: live.fittedRate, endNs, paceRest }, load, random);
   });
 }
 
 function paced(
-  { rate, recoveryRate }: Scenario,
+  { rate: rateMax, recoveryRate }: Scenario,
   endNs: number,
   load: GeneratorLike,
-  { shortRecovery, periods }: LiveRun,
+  { shortRecovery, fittedRate, periods }: LiveRun,
 ): GeneratorLike {
   const gapNsMax = (timeNs: number): number => {
+    const rate = fittedRate?.current ?? rateMax;
     if (periods?.isExtended) return (2 * NS_PER_S) / (periods.current.recoveryRate ?? rate);
     if (recoveryRate === undefined) return Math.round((2 * NS_PER_S) / rate);
     return (2 * NS_PER_S) / (timeNs < endNs ? rate : Math.max(recoveryRate, shortRecovery?.rateMin ?? 0));
@@ -165,7 +169,7 @@ function paced(
 interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers' | 'activity'> {
   readonly optionsOf: OptionsOf;
   readonly isRealTime?: boolean;
-  /** Set if several nemeses together must not keep the system down. */
+  /** Set if the nemeses must not keep the system down. */
   readonly service?: Activity | undefined;
 }
 
@@ -221,13 +225,13 @@ function faultsOfRound(
       return between({ beginNs: firstNs, endNs }, each.generator({ ...optionsOf(each), ...slowed }));
     });
   const faults =
-    service === undefined || regular.length < 2
+    service === undefined || !needsOutageLimit(regular)
       ? faultsFrom(beginNs)
       : [
           withOutageLimit({
             round: { beginNs, endNs },
             intervalNs,
-            unservedSinceNs: () => service.refresh().unservedSinceNs,
+            service,
             faultsFrom: (fromNs) => any(...faultsFrom(Math.round(fromNs))),
             healing: () => healing({ nemeses, optionsOf }),
           }),

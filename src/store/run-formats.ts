@@ -113,6 +113,7 @@ const scenario = v.object({
       }),
     ),
   ),
+  fitsRate: v.optional(v.literal(true)),
   shortRecovery: v.optional(v.literal(true)),
   loadDelayS: v.optional(inRange(SCENARIO_RANGES.recoveryS)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
@@ -260,6 +261,7 @@ const evidence = v.object({
   lastWords: v.optional(strings),
   egress: v.optional(EGRESS_EVIDENCE),
   undecodedLinks: v.optional(v.array(v.object({ from: string, to: string, port: number }))),
+  fittedRate: v.optional(number),
   heldUp: v.optional(v.string()),
   starved: v.optional(v.array(v.object({ fromNs: number, untilNs: number }))),
 });

@@ -32,7 +32,8 @@ export function announcement(scenario: Scenario, position?: { number: number; co
   const { target, workload, bug, nodes, concurrency, rate, nemeses, on, seed } = scenario;
   const planted = bug === null ? '' : ` with bug ${bug}`;
   const faults = nemeses.length === 0 ? 'no faults' : `faults ${nemeses.join(', ')}`;
-  const load = `${plural(nodes, 'node')}, ${plural(concurrency, 'client')}, ${grouped(rate)} ops/s`;
+  const limit = scenario.fitsRate ? 'up to ' : '';
+  const load = `${plural(nodes, 'node')}, ${plural(concurrency, 'client')}, ${limit}${grouped(rate)} ops/s`;
   const run = position === undefined ? '' : `, run ${position.number} of ${position.count}`;
   return `${testedName({ target, workload })}${planted} on ${on}: ${load}, ${faults}, seed ${seed}${run}`;
 }
@@ -170,6 +171,12 @@ export function reasonLines(
   return reasons.map((reason) => `  ${mark('unknown', paint)} ${reason}`);
 }
 
+function fittedLoadLines({ evidence, scenario }: RunResult): string[] {
+  if (evidence?.fittedRate === undefined) return [];
+  const rates = `from ${grouped(scenario.rate)} to about ${grouped(evidence.fittedRate)} ops/s`;
+  return [labelled('load', `lowered ${rates}, because this machine was saturated`)];
+}
+
 /** The run's statistics: operations, faults with their evidence, and time. */
 export function activityLines(result: RunResult): string[] {
   const probes = probesOf(result);
@@ -186,6 +193,7 @@ export function activityLines(result: RunResult): string[] {
   const noFaults = isUntried ? 'none; to inject some, add --nemesis, or use soak in place of test' : 'none';
   return [
     probes ? labelled('probes', counts) : labelled('operations', `${counts}; ${rate} ops/s`),
+    ...fittedLoadLines(result),
     ...(faults.length === 0 ? [labelled('faults', noFaults)] : []),
     ...faults.map(({ nemesis, text }) => labelled(nemesis, text)),
     labelled('time', time),

@@ -62,6 +62,9 @@ export const LOAD_OPTIONS = {
     takes: 'N',
     doc: 'Operations per second, all clients together (default: depends on the deployment)',
   },
+  'fit-rate': {
+    doc: 'On a real deployment, stay below --rate while this machine is saturated (default without --rate)',
+  },
   'time-limit': {
     short: 't',
     takes: 'TIME',
@@ -200,6 +203,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     recoverWithinS: options.duration('recover-within'),
     recoveryRate: options.number('recovery-rate'),
     earlierRecoveries: options.list('earlier-recovery')?.map(parseRecoveryPeriod),
+    fitsRate: options.flag('fit-rate') || undefined,
     shortRecovery: options.flag('short-recovery') || undefined,
     loadDelayS: options.duration('load-delay'),
     opTimeoutS: options.duration('op-timeout'),

@@ -30,6 +30,8 @@ export interface RunEvidence {
   readonly heldUp?: string;
   /** The periods in which other programs on the machine starved the run of CPU. */
   readonly starved?: readonly TimeSpan[];
+  /** The median rate of a load that was lowered to fit the machine, in operations per second. */
+  readonly fittedRate?: number;
   /** The connections that left the run. Omitted if there were none, and none could pass unseen. */
   readonly egress?: EgressEvidence;
   /** The intercepted links whose traffic was encrypted or of an unknown protocol, with the server's port. */

@@ -117,7 +117,7 @@ export class ComposeBackend implements NodeBackend {
     const { replicas } = this.#stack;
     const running = replicas.filter(({ isJob }) => !isJob);
     spec.onPhase?.('building the images');
-    await project.build();
+    await project.build(spec.series);
     spec.onPhase?.('creating the containers');
     await project.create();
     const found = (

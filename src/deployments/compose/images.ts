@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import type { Sharing } from './isolation/sharing.ts';
 import { type ComposeModel, type ComposeService, mapValues, unescaped, without } from './model.ts';
 
+const PRIVATE_REPOSITORY = 'faultline-compose';
 const REFRESHING_POLICY = /^(always|daily|weekly|refresh|every_)/;
 
 export interface Images {
@@ -55,10 +56,14 @@ export function privateImages(model: ComposeModel, sharing: Sharing): Images {
   };
 }
 
+export function hasOnlyPrivateTags({ services = {} }: ComposeModel): boolean {
+  return Object.values(services).every(({ image }) => image?.startsWith(`${PRIVATE_REPOSITORY}:`));
+}
+
 /** Compose would name the image after the project, which would leave one image per run. */
 function builtImage(name: string, { build }: ComposeService): string {
   const hash = createHash('sha256').update(JSON.stringify(build)).digest('hex').slice(0, 12);
-  return `faultline-compose:${name.slice(0, 100).replace(/^[.-]/, '_')}-${hash}`;
+  return `${PRIVATE_REPOSITORY}:${name.slice(0, 100).replace(/^[.-]/, '_')}-${hash}`;
 }
 
 function normalized(image: string): string {

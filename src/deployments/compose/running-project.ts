@@ -1,12 +1,13 @@
 /** The Compose project of one run in the engine, from the build of its images to its removal. */
 
-import { type Duplex, PassThrough, type Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import type { Container } from 'dockerode';
 import { BadInputError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
 import { type ClientRoute, openClientRoute } from '../docker/client-route.ts';
+import { execAgent } from '../docker/container.ts';
 import { connectEngine, type Engine } from '../docker/engine.ts';
 import { inImage, nodeImage, nodeIn } from '../docker/image.ts';
 import { type Labels, labelsOf, RUN_LABEL } from '../docker/labels.ts';
@@ -15,12 +16,14 @@ import type { BackendSpec } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import type { AgentStreams } from '../linux/machine.ts';
 import { hostRoutes } from '../linux/routes.ts';
+import { oncePerSeries, type RunSeries } from '../run-series.ts';
 import { ComposeFailure, runCompose } from './cli.ts';
 import { execIn } from './exec.ts';
 import { removeFailedSteps } from './failed-builds.ts';
 import type { CreatedService } from './faults/own-volumes.ts';
 import type { RunEngine } from './faults/service-equipment.ts';
 import { HelperContainers } from './helper-containers.ts';
+import { hasOnlyPrivateTags } from './images.ts';
 import {
   namedContainers,
   ownersByName,
@@ -119,9 +122,14 @@ export class RunningProject {
     return this.#ended.signal;
   }
 
-  async build(): Promise<void> {
-    for (const each of [this.#parts.isolation, this.#parts.next])
-      if (each?.builds !== undefined) await this.#build(each.builds);
+  async build(series: RunSeries | undefined): Promise<void> {
+    for (const builds of [this.#parts.isolation.builds, this.#parts.next?.builds]) {
+      if (builds === undefined) continue;
+      // Another project of a suite may overwrite a tag that is not private.
+      await oncePerSeries(hasOnlyPrivateTags(builds) ? series : undefined, ['build', builds], () =>
+        this.#build(builds),
+      );
+    }
   }
 
   async #build(builds: ComposeModel): Promise<void> {
@@ -285,17 +293,8 @@ export class RunningProject {
   }
 
   /** The agent exits when its standard input closes. */
-  async startAgent(id: NodeId): Promise<AgentStreams> {
-    const attach = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
-    const exec = await this.container(sidecarOf(id)).exec({ Cmd: ['node', SIDECAR_AGENT], ...attach });
-    const stream: Duplex = await exec.start({ hijack: true, stdin: true });
-    const [output, errors] = [new PassThrough(), new PassThrough()];
-    this.#parts.engine.modem.demuxStream(stream, output, errors);
-    const ended = new Promise<string>((resolve) => {
-      stream.once('close', () => resolve('its sidecar has stopped')).on('error', () => {});
-      stream.once('end', () => stream.destroy());
-    });
-    return { input: stream, output, errors, ended };
+  startAgent(id: NodeId): Promise<AgentStreams> {
+    return execAgent(this.container(sidecarOf(id)), ['node', SIDECAR_AGENT], 'its sidecar has stopped');
   }
 
   /** Reports when a container of the project starts, is killed, runs out of memory or exits. */

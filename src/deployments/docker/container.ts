@@ -3,15 +3,16 @@
  * When the control process disconnects for any reason, the engine closes the agent's stdin, the agent exits,
  * and the container is removed.
  */
-import { PassThrough } from 'node:stream';
+import { type Duplex, PassThrough } from 'node:stream';
 import type { Container, ContainerCreateOptions, MountSettings } from 'dockerode';
+import type { Capability } from '../../core/cluster.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { AgentStreams, Machine } from '../linux/machine.ts';
 import { NO_PORT } from '../linux/server/spec.ts';
 import { attachStreams, type Engine, reasonOf } from './engine.ts';
 import type { Labels } from './labels.ts';
-import type { Privileges } from './privileges.ts';
+import { privilegesFor } from './privileges.ts';
 import type { StartCheck } from './reachability.ts';
 
 export const NODE_DIR = '/var/lib/faultline';
@@ -33,12 +34,23 @@ export interface ContainerSpec {
   /** Port on which the node listens. */
   readonly port: number;
   readonly labels: Labels;
-  readonly privileges: Privileges;
+  /** The faults that the agent must have the privileges for. */
+  readonly needs: readonly Capability[];
   /** Number of CPUs of the engine's machine; 0 if the engine cannot limit them. */
   readonly cpus: number;
   /** The files of `install.from`. */
   readonly installMount: MountSettings | undefined;
   readonly onStarted: StartCheck;
+}
+
+export interface StartedAgent {
+  readonly container: Container;
+  readonly streams: AgentStreams;
+}
+
+/** Starts agents in containers that outlive the run. */
+interface AgentPool {
+  startAgent(spec: ContainerSpec): Promise<StartedAgent>;
 }
 
 export class NodeContainer implements Machine {
@@ -50,21 +62,21 @@ export class NodeContainer implements Machine {
   containerId: string | undefined;
   readonly #engine: Engine;
   readonly #spec: ContainerSpec;
+  readonly #pool: AgentPool | undefined;
 
-  constructor(engine: Engine, spec: ContainerSpec) {
+  constructor(engine: Engine, spec: ContainerSpec, pool?: AgentPool) {
     this.node = spec.node;
     this.host = spec.host;
     this.installFolder = spec.installMount?.Target;
     this.#engine = engine;
     this.#spec = spec;
+    this.#pool = pool;
   }
 
   async startAgent(): Promise<AgentStreams> {
     try {
-      const container = await this.#engine.createContainer(optionsOf(this.#spec));
+      const { container, streams } = await (this.#pool?.startAgent(this.#spec) ?? this.#startOwnContainer());
       this.containerId = container.id;
-      const streams = await attach(this.#engine, container);
-      await container.start();
       await this.#spec.onStarted(container, this.host);
       return streams;
     } catch (error) {
@@ -73,10 +85,17 @@ export class NodeContainer implements Machine {
       throw new FaultlineError('no-container', message, error);
     }
   }
+
+  async #startOwnContainer(): Promise<StartedAgent> {
+    const container = await this.#engine.createContainer(containerOptions(this.#spec));
+    const streams = await attach(this.#engine, container);
+    await container.start();
+    return { container, streams };
+  }
 }
 
-function optionsOf(spec: ContainerSpec): ContainerCreateOptions {
-  const { node, name, image, network, host, labels, privileges, cpus, installMount } = spec;
+export function containerOptions(spec: ContainerSpec): ContainerCreateOptions {
+  const { node, name, image, network, host, labels, needs, cpus, installMount } = spec;
   return {
     name,
     Image: image,
@@ -89,7 +108,7 @@ function optionsOf(spec: ContainerSpec): ContainerCreateOptions {
     AttachStderr: true,
     Healthcheck: spec.port === NO_PORT ? { Test: ['NONE'] } : healthcheck(spec.port),
     HostConfig: {
-      ...privileges,
+      ...privilegesFor(needs),
       Mounts: installMount === undefined ? [] : [installMount],
       Init: true,
       AutoRemove: true,
@@ -111,6 +130,19 @@ function optionsOf(spec: ContainerSpec): ContainerCreateOptions {
 function healthcheck(port: number): ContainerCreateOptions['Healthcheck'] {
   const listens = `ss --no-header --listening --tcp --numeric "sport = :${port}" | grep -q LISTEN`;
   return { Test: ['CMD-SHELL', listens], Interval: HEALTH_INTERVAL_NS };
+}
+
+/** Starts an agent in a running container. `ending` describes the end of its connection. */
+export async function execAgent(container: Container, Cmd: string[], ending: string): Promise<AgentStreams> {
+  const exec = await container.exec({ Cmd, AttachStdin: true, AttachStdout: true, AttachStderr: true });
+  const stream: Duplex = await exec.start({ hijack: true, stdin: true });
+  const [output, errors] = [new PassThrough(), new PassThrough()];
+  container.modem.demuxStream(stream, output, errors);
+  const ended = new Promise<string>((resolve) => {
+    stream.once('close', () => resolve(ending)).on('error', () => {});
+    stream.once('end', () => stream.destroy());
+  });
+  return { input: stream, output, errors, ended };
 }
 
 /** Called before the container starts, so that no output is lost. */

@@ -7,6 +7,7 @@ import type { Headers, Pack } from 'tar-stream';
 import { FaultlineError } from '../../core/errors.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import { bootId } from '../linux/proc.ts';
+import { oncePerSeries } from '../run-series.ts';
 import { INSTALL_DIR } from './container.ts';
 import { type Engine, reasonOf, statusOf } from './engine.ts';
 import type { Labels } from './labels.ts';
@@ -28,7 +29,8 @@ export async function installMount(request: InstallRequest): Promise<MountSettin
   const { installFolder: directory } = spec;
   if (directory === undefined) return undefined;
   const bind: MountSettings = { Type: 'bind', Source: directory, Target: INSTALL_DIR, ReadOnly: true };
-  if (await isShared(request, bind)) return bind;
+  if (await oncePerSeries(spec.series, ['shared path', directory], () => isShared(request, bind)))
+    return bind;
   spec.onPhase?.('copying install.from to the engine');
   const copy: MountSettings = { Type: 'volume', Source: volume, Target: INSTALL_DIR };
   try {

@@ -1,8 +1,7 @@
 /**
- * One container per node and one internal network per run. Names and addresses are unique to the run, so runs
- * can execute concurrently.
+ * One container per node, on one internal network. The run creates them, or takes them from the pool of its
+ * series.
  */
-import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { isServer } from '../../target/kinds.ts';
 import { installationOf, layoutOf, type ServerRole } from '../../target/server-target.ts';
@@ -10,28 +9,27 @@ import type { BackendSpec } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import type { Machines } from '../linux/machine.ts';
 import { NO_PORT } from '../linux/server/spec.ts';
-import { freeSubnet } from '../linux/subnet.ts';
 import { definitionOf } from '../server/definition.ts';
 import { matchingBase } from './base-image.ts';
 import { type ClientRoute, openClientRoute } from './client-route.ts';
 import { NodeContainer } from './container.ts';
-import { connectEngine, type Engine, reasonOf } from './engine.ts';
+import { ContainerPool } from './container-pool.ts';
+import { connectEngine, type Engine } from './engine.ts';
 import { nodeImage, nodeIn } from './image.ts';
 import { installMount } from './install-mount.ts';
-import { type Labels, labelsOf } from './labels.ts';
-import { privilegesFor } from './privileges.ts';
+import { labelsOf } from './labels.ts';
+import { createNetwork } from './network.ts';
 import { openProgramPorts, type ProgramPorts } from './program-ports.ts';
 import { checkNetwork, type StartCheck } from './reachability.ts';
 import { removeRun } from './removal.ts';
 
-const GATEWAY = 1;
 const FIRST_NODE = 11;
-const NETWORK_ATTEMPTS = 10;
 
 interface RunResources {
   readonly engine: Engine;
   readonly run: string;
   readonly cleanup: CleanupRegistry;
+  readonly pool: ContainerPool | undefined;
   /** Opened when the first container has started. */
   route?: ClientRoute;
   programPorts?: ProgramPorts | undefined;
@@ -54,13 +52,13 @@ export class DockerMachines implements Machines {
     // A rootless engine usually has no CPU controller, and rejects a limit.
     const cpus = CpuCfsQuota === false ? 0 : NCPU;
     const run = spec.token.slice(0, 8);
-    const name = `faultline-${run}`;
     const labels = labelsOf(run, spec.runDir);
-    const resources: RunResources = { engine, run, cleanup: await CleanupRegistry.start(spec.runDir) };
+    const pool = await containerPool(engine, spec);
+    const resources: RunResources = { engine, run, pool, cleanup: await CleanupRegistry.start(spec.runDir) };
+    if (pool !== undefined) resources.cleanup.willMake(pool.resource);
     resources.cleanup.willMake({ kind: 'docker-run', run });
     try {
-      const bridge = `fl-${run}`;
-      const subnet = await createNetwork(engine, { name, bridge, labels });
+      const { name, subnet } = await (pool?.acquire() ?? createNetwork(engine, run, labels));
       const hosts = spec.nodes.map((_, i) => `${subnet}.${FIRST_NODE + i}`);
       const runtime = nodes[0]!;
       const check = await checkNetwork(engine);
@@ -75,18 +73,17 @@ export class DockerMachines implements Machines {
         await routed;
         await check(container, host);
       };
-      const privileges = privilegesFor(spec.needs);
       const common = {
         network: name,
         onStarted,
         labels,
-        privileges,
+        needs: spec.needs,
         cpus,
         installMount: await installMount({ spec, engine, labels, image: runtime.image, volume: name }),
       };
       const containers = spec.nodes.map((node, i) => {
         const identity = { node, name: `${name}-${node}`, host: hosts[i]! };
-        return new NodeContainer(engine, { ...nodes[i]!, ...identity, ...common });
+        return new NodeContainer(engine, { ...nodes[i]!, ...identity, ...common }, pool);
       });
       return new DockerMachines(resources, containers);
     } catch (error) {
@@ -102,6 +99,16 @@ export class DockerMachines implements Machines {
   remove(): Promise<void> {
     return remove(this.#resources);
   }
+}
+
+/** Undefined if the run needs containers of its own. A mount cannot be added to an existing container. */
+async function containerPool(engine: Engine, spec: BackendSpec): Promise<ContainerPool | undefined> {
+  if (isServer(spec.target) || spec.installFolder !== undefined) return undefined;
+  return spec.series?.shared(
+    'container pool',
+    () => ContainerPool.open(engine, spec.runDir),
+    (pool) => pool.close(),
+  );
 }
 
 /** Each node's image, built if necessary, and the port of its health check. Both depend on its role. */
@@ -129,38 +136,10 @@ async function imagesAndPorts(engine: Engine, spec: BackendSpec, programPort: nu
   return nodes;
 }
 
-async function remove({ engine, run, cleanup, route, programPorts }: RunResources): Promise<void> {
+async function remove({ engine, run, pool, cleanup, route, programPorts }: RunResources): Promise<void> {
   programPorts?.close();
   route?.close();
   await removeRun(engine, run);
+  pool?.release();
   await cleanup.close();
-}
-
-interface Network {
-  readonly name: string;
-  /** Name of the bridge interface on the engine's machine. */
-  readonly bridge: string;
-  readonly labels: Labels;
-}
-
-/** Resolves to the subnet. Retries with another one if a concurrent run chose the same. */
-async function createNetwork(engine: Engine, { name, bridge, labels }: Network): Promise<string> {
-  for (let attempt = 1; ; attempt++) {
-    const subnet = freeSubnet();
-    try {
-      await engine.createNetwork({
-        Name: name,
-        Labels: { ...labels },
-        Driver: 'bridge',
-        Options: { 'com.docker.network.bridge.name': bridge },
-        Internal: true,
-        IPAM: { Config: [{ Subnet: `${subnet}.0/24`, Gateway: `${subnet}.${GATEWAY}` }] },
-      });
-    } catch (error) {
-      const reason = reasonOf(error);
-      if (/overlap/i.test(reason) && attempt < NETWORK_ATTEMPTS) continue;
-      throw new FaultlineError('no-network', `the engine could not create a network: ${reason}`, error);
-    }
-    return subnet;
-  }
 }

@@ -2,6 +2,7 @@
  * Removes containers, networks and volumes by label, which also covers a run that died halfway through its
  * setup.
  */
+import type { Container } from 'dockerode';
 import { FaultlineError } from '../../core/errors.ts';
 import { type Engine, reasonOf, statusOf } from './engine.ts';
 import { type Labels, RUN_LABEL } from './labels.ts';
@@ -40,6 +41,13 @@ export async function removeRun(engine: Engine, run: string): Promise<string[]> 
     const message = `cannot remove the run's containers and networks: ${reasonOf(error)}`;
     throw new FaultlineError('cannot-remove', message, error);
   }
+}
+
+/** Waits until the container's name and address are free again. */
+export async function removeContainer(container: Container): Promise<void> {
+  await ignoreIfRemoved(container.remove({ force: true, v: true }));
+  // The engine may have begun to remove the container by itself.
+  await ignoreIfRemoved(container.wait({ condition: 'removed' }));
 }
 
 async function removeAll(engine: Engine, run: string): Promise<string[]> {

@@ -168,6 +168,10 @@ export class RealCluster implements Cluster {
     return this.#cpuWatch?.starved ?? [];
   }
 
+  get isSaturated(): boolean {
+    return this.#cpuWatch?.isSaturated ?? false;
+  }
+
   get egress(): EgressEvidence | undefined {
     return this.#backend.egress;
   }

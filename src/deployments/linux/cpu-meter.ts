@@ -11,6 +11,7 @@ export interface CpuUsage {
   readonly foreignRatio: number;
   /** The share that went to other virtual machines. */
   readonly stolenRatio: number;
+  readonly idleRatio: number;
 }
 
 /** Field positions in /proc/PID/stat, counted after the name. `times` include those of reaped children. */
@@ -54,8 +55,13 @@ export class CpuMeter {
     }
     const total = sum(ticks);
     if (total === 0) return undefined;
-    const foreignTicks = Math.max(0, total - ticks[CORE.idle]! - ticks[CORE.ioWait]! - ownTicks);
-    return { longestWaitNs, foreignRatio: foreignTicks / total, stolenRatio: ticks[CORE.stolen]! / total };
+    const idleTicks = ticks[CORE.idle]! + ticks[CORE.ioWait]!;
+    return {
+      longestWaitNs,
+      foreignRatio: Math.max(0, total - idleTicks - ownTicks) / total,
+      stolenRatio: ticks[CORE.stolen]! / total,
+      idleRatio: idleTicks / total,
+    };
   }
 
   /** Each field, summed over the cores that the control process may use. */

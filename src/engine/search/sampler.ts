@@ -80,6 +80,7 @@ export async function sampleScenario(
   const sampled = await swarm(
     {
       ...(workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
+      ...(input.rate === undefined && !recipe.hasExactLoad && { fitsRate: true }),
       ...input,
       settings: isReal ? withSampledDraws(target, { given, workload, seed }) : given,
       ...(input.workload === ALL && { workload }),

@@ -11,7 +11,7 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { SharedCheck } from '../../run/learned-resources.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
-import type { Context, Position, SeedTracker } from '../context.ts';
+import { type Context, inSeries, type Position, type SeedTracker } from '../context.ts';
 import { runWatched } from '../coverage/watched-seed.ts';
 import { checkForSeed } from '../learning.ts';
 import { WAIT } from '../pool/batch.ts';
@@ -69,8 +69,8 @@ export type WorkerOutcome =
   | null;
 
 export type Execution =
-  /** One at a time in this process, each with a run directory. */
-  | { readonly kind: 'recorded'; readonly recording: Recording }
+  /** One at a time in this process, each with a run directory. See `inSeries` for `isSeries`. */
+  | { readonly kind: 'recorded'; readonly recording: Recording; readonly isSeries?: boolean }
   /** One at a time in this process. */
   | { readonly kind: 'inline' }
   /**
@@ -112,6 +112,8 @@ export interface SeedLoop<Job extends SeedJob> extends FailureOptions {
 export async function runSeeds<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
   const { execution, storing } = loop;
   if (execution.kind === 'parallel') return runInWorkers(loop, execution, context);
+  if (execution.kind === 'recorded' && execution.isSeries)
+    return inSeries(context, (shared) => runInProcess(loop, shared));
   await runInProcess(loop, context);
   const store = execution.kind === 'inline' ? storeRequest(storing) : undefined;
   const run = store && (await storeFailure(store, context));

@@ -48,6 +48,7 @@ export async function swarm(
     timeLimitS: SOAK_TIME_LIMIT_S,
     nemesisIntervalS: random.pick([0.25, 0.4, 0.7, 1.2, 2, 3]),
     rate: random.pick([10, 30, 100, 200, 400]),
+    ...(input.rate === undefined && { fitsRate: true }),
     concurrency: random.pick(['1n', '2n', '3n']),
     opTimeoutS: Math.max(random.pick([1, 3, 5]), slowestOpS),
     ...(areFaultsDrawn(input) && { nemeses: openNemeses(target, input.nodes ?? nodeCount) }),

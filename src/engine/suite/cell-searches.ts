@@ -1,15 +1,17 @@
-/** Gives each cell of a suite the failover seeds of a soak, and each simulated cell its search. */
+/** Gives each cell of a suite the failover seeds and the search of a soak. */
 
 import type { Catalog } from '../../catalog.ts';
 import { failoverSeeds } from '../search/failover-seeds.ts';
-import { Search } from '../search/search.ts';
+import { openOptions } from '../search/open-options.ts';
+import { realDeployment } from '../search/real-deployment.ts';
+import { type RealSearch, Search } from '../search/search.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedOutcome } from '../seeds/seed-loop.ts';
 import type { Cell, Unit } from './unit.ts';
 
 interface CellSearch {
   readonly opening: readonly SeedSpec[];
-  /** Null on a real deployment. */
+  /** Null for a real cell that leaves nothing for a recipe to decide. */
   readonly search: Search | null;
   /** For a cell with a fixed number of seeds, all that were chosen so far. */
   readonly specs: SeedSpec[] | null;
@@ -20,8 +22,8 @@ export class CellSearches {
 
   static async of(
     cells: readonly Cell[],
-    simulated: readonly Cell[],
     catalog: Catalog,
+    budget: RealSearch['budget'],
   ): Promise<CellSearches> {
     const searches = new Map<string, CellSearch>();
     for (const cell of cells) {
@@ -33,9 +35,14 @@ export class CellSearches {
       const { input, firstSeed } = work;
       const count = seeds ?? Infinity;
       const opening = await failoverSeeds(input, firstSeed, count, catalog);
-      const search = simulated.includes(cell)
-        ? new Search(input, found.plugin, firstSeed + opening.length, count - opening.length)
-        : null;
+      const deployment = await realDeployment(input, catalog);
+      // The time that is left differs between shards, which must agree on a fixed number of seeds.
+      const real = deployment && { ...deployment, budget: seeds === null ? budget : undefined };
+      const { faults, steps, timing, load } = openOptions(input, found.plugin);
+      const search =
+        real === undefined || faults || steps || timing || load
+          ? new Search(input, found.plugin, firstSeed + opening.length, count - opening.length, real)
+          : null;
       searches.set(id, { opening, search, specs: seeds === null && search !== null ? null : [...opening] });
     }
     return new CellSearches(searches);

@@ -5,6 +5,7 @@
  */
 import type { Context, SeedTracker } from '../context.ts';
 import { type Execution, runSeeds, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
+import { TimeBudget } from '../time-budget.ts';
 import { resultsIn } from './cell-outcome.ts';
 import { CellSearches } from './cell-searches.ts';
 import { CodeSites } from './coverage.ts';
@@ -55,7 +56,7 @@ export async function explore(request: Exploration, context: Context): Promise<b
   };
   const real: Group = {
     cells: cells.filter((cell) => !simulatedCells.includes(cell)),
-    execution: { kind: 'recorded', recording: { runsDir: store.runsDir, report: true } },
+    execution: { kind: 'recorded', recording: { runsDir: store.runsDir, report: true }, isSeries: true },
   };
   const isOver = hasEnded(store.dir);
   const simulatedMs = usedMs(simulated, store) / jobs;
@@ -65,7 +66,7 @@ export async function explore(request: Exploration, context: Context): Promise<b
     seeds: remainingSeeds(request),
     budgetMs: budgetS === null ? null : budgetMs,
   });
-  const searches = await CellSearches.of(cells, simulatedCells, context.catalog);
+  const searches = await CellSearches.of(cells, context.catalog, new TimeBudget(budgetMs, context));
   const explorer = new Explorer(request, { tracker, searches }, context);
   try {
     // They had their turn within the budget. Without them, the suite could never become valid.

@@ -5,7 +5,10 @@ import type { History } from '../../core/history/history.ts';
 import { logEventName } from '../../core/log-event-name.ts';
 import type { LogLine } from '../../core/log-line.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { TimeSpan } from '../../core/verdict/verdict.ts';
 
+/** A shorter wait for an update is latency. */
+export const OUTAGE_NS_MIN = 500e6;
 /** A line that a program logs more often than this says nothing about a change of its state. */
 const ROUTINE_NS = 300e6;
 /** Bounds the table if a program puts values into its log lines. */
@@ -39,6 +42,8 @@ export class Activity {
   latencyNs = 0;
   /** Updates have been failing or waiting since this time. Each served update resets it to infinity. */
   unservedSinceNs = Infinity;
+  /** The past periods in which updates failed or waited for longer than a healthy system lets them. */
+  readonly outages: TimeSpan[] = [];
   /** The latest line that its node had not logged for a while. */
   rareLine: Trigger | null = null;
   /** Called when a log line makes operations due. */
@@ -113,7 +118,7 @@ export class Activity {
     const error = history.errorAt(index);
     if (isUnsent(error)) return;
     const isServed = isFromState(responseKind(type, error));
-    if (isServed && isUpdate) this.unservedSinceNs = Infinity;
+    if (isServed && isUpdate) this.#onServed(timeNs);
     // An operation that times out is older than what the node has served since.
     if (isServed || invokedNs > endpoint.updatedNs) this.#setServing(endpoint, isServed, timeNs);
     if (type !== 'ok' || !isUpdate) return;
@@ -126,6 +131,12 @@ export class Activity {
       each.isMuted = false;
       if (each.isServing) each.eventNs = timeNs;
     }
+  }
+
+  #onServed(untilNs: number): void {
+    const fromNs = this.unservedSinceNs;
+    if (untilNs - fromNs > OUTAGE_NS_MIN) this.outages.push({ fromNs, untilNs });
+    this.unservedSinceNs = Infinity;
   }
 
   /** A failed operation tells a node that it is cut off. Without one, it keeps its stale beliefs. */

@@ -8,6 +8,7 @@ import type { GeneratorEvent, GeneratorLike } from '../../core/generator.ts';
 import { Combinator, isStep, type NoStep, type Step, sooner } from '../../core/generators/combinator.ts';
 import { lift } from '../../core/generators/lift.ts';
 import type { Random } from '../../core/random.ts';
+import type { FittedRate } from '../fitted-rate.ts';
 import type { Activity } from './activity.ts';
 import { DELAY_NS } from './wait.ts';
 
@@ -23,6 +24,8 @@ export interface AdaptiveLoadOptions {
   readonly activity: Activity;
   /** The mean gap between two operations on the nodes that serve. */
   readonly meanGapNs: number;
+  /** Set if the gap may have to grow, to fit the machine. */
+  readonly fittedRate?: FittedRate | undefined;
   /** From this time on, `paceRest` paces what is left of the load. */
   readonly endNs: number;
   paceRest(load: GeneratorLike): GeneratorLike;
@@ -109,7 +112,8 @@ class AdaptiveLoad extends Combinator {
   }
 
   #meanGapNs(index: number): number {
-    const { activity, meanGapNs } = this.#config;
+    const { activity, fittedRate } = this.#config;
+    const meanGapNs = fittedRate === undefined ? this.#config.meanGapNs : 1e9 / fittedRate.current;
     const serving = activity.endpoints.filter(({ isServing, isMuted }) => isServing && !isMuted).length;
     const share = activity.endpoints[index]!.isServing ? 1 / Math.max(1, serving) : PROBE_RATIO;
     return Math.ceil(meanGapNs / share);

@@ -163,7 +163,7 @@ export class AgentHandlers {
     if (this.#spec !== null && isServerSpec(this.#spec)) removeSecretFiles(this.#spec);
     const directory = dirname(this.#node.disk.dataDirectory);
     // Reading one byte beyond the limit detects an archive that is too large.
-    const pack = 'tar -cz -C "$1" data | base64 -w 0 | head -c "$2"';
+    const pack = 'tar -c -C "$1" data | gzip -1 | base64 -w 0 | head -c "$2"';
     const archive = await runCommand(['sh', '-c', pack, 'sh', directory, String(ARCHIVE_BYTES_MAX + 1)]);
     return archive.length > ARCHIVE_BYTES_MAX ? null : archive;
   }
