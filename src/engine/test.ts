@@ -41,7 +41,7 @@ export async function test({ subject, recording }: TestRequest, context: Context
   await runSeeds<SeedJob>(
     {
       jobs,
-      execution: { kind: 'recorded', recording },
+      execution: { kind: 'recorded', recording, isSeries: planned > 1 },
       onOutcome(outcome) {
         if ('error' in outcome) throw outcome.error;
         runs.push(outcome.run!);

@@ -48,12 +48,12 @@ class OutageDebt {
 
   /** When the debt would be paid, if the system served from now on. */
   paidNs(nowNs: number): number {
-    const { outages, unservedSinceNs } = this.#service.refresh();
+    const { outages, downSinceNs } = this.#service.refresh();
     for (; this.#countedOutages < outages.length; this.#countedOutages++) {
       const { fromNs, untilNs } = outages[this.#countedOutages]!;
       this.#paidNs = this.#paidAfter(fromNs, untilNs);
     }
-    return nowNs - unservedSinceNs > OUTAGE_NS_MIN ? this.#paidAfter(unservedSinceNs, nowNs) : this.#paidNs;
+    return nowNs - downSinceNs > OUTAGE_NS_MIN ? this.#paidAfter(downSinceNs, nowNs) : this.#paidNs;
   }
 
   #paidAfter(fromNs: number, untilNs: number): number {
@@ -118,7 +118,7 @@ class OutageLimit extends Combinator {
     const { inner, debt, rest } = state;
     const next = inner?.op(context) ?? null;
     if (next !== null) return isStep(next) ? [next[0], this.#with({ ...state, inner: next[1] })] : next;
-    if (service.refresh().unservedSinceNs > rest.beginNs) rest.resumeNs ??= debt.paidNs(context.timeNs);
+    if (service.refresh().downSinceNs > rest.beginNs) rest.resumeNs ??= debt.paidNs(context.timeNs);
     const { resumeNs } = rest;
     if (resumeNs === undefined) return context.timeNs + POLL_NS;
     // The nemeses wait for one interval by themselves.

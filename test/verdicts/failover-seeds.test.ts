@@ -74,7 +74,7 @@ it('counts a node as tested if any seed has tested it', () => {
 it('kills and pauses each node of a real deployment, and overrides no option', async () => {
   const [input, catalog] = [{ target: `${userWith('node').dir}/target.mjs`, on: 'local' }, new Catalog()];
   const work = { input, firstSeed: 7 };
-  const searches = await CellSearches.of([{ id: 'real', work, seeds: 3 }], [], catalog);
+  const searches = await CellSearches.of([{ id: 'real', work, seeds: 3 }], catalog);
   const specs = [0, 1, 2].map((place) => searches.specOf({ cell: 'real', place, work }));
   expect(
     specs.map(({ scenario }) => scenario?.schedule.faults.map(({ fault, on }) => `${fault} ${on}`).join()),

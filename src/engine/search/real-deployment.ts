@@ -19,6 +19,8 @@ const OVERHEAD_S = 15;
 const TIME_LIMIT_S_MIN = 10;
 /** No invariant sees the state of a real node, so it takes more operations to expose a bug. */
 const RAISED_RATE = { factor: 5, max: 200 } as const;
+/** A condensed load lasts this long, or for this many nemesis intervals if its faults are long. */
+const CONDENSED = { timeLimitS: 12, intervals: 5 } as const;
 /** On a busy machine, a shorter timeout would make a slow system look unavailable. */
 export const REAL_OP_TIMEOUT_S_MIN = 3;
 
@@ -53,4 +55,14 @@ export function realTimeLoad(load: Load, isServer: boolean): Load {
     rate: Math.max(load.rate, raised),
     timeLimitS: Math.max(load.timeLimitS, TIME_LIMIT_S_MIN),
   };
+}
+
+/**
+ * Packs the operations of a load into less time. Many bugs of a program on `Env` need a certain setting or
+ * nemesis, and each seed draws those only once, so more and denser seeds find more in the same minutes.
+ */
+export function condensedLoad(load: Load): Load {
+  const lengthS = Math.max(CONDENSED.timeLimitS, CONDENSED.intervals * (load.nemesisIntervalS ?? 0));
+  if (load.timeLimitS <= lengthS) return load;
+  return { ...load, rate: Math.round((load.rate * load.timeLimitS) / lengthS), timeLimitS: lengthS };
 }

@@ -16,7 +16,7 @@ import { ALL, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 import { areOpen, openOptions } from './open-options.ts';
-import { REAL_OP_TIMEOUT_S_MIN, realDeployment, realTimeLoad } from './real-deployment.ts';
+import { condensedLoad, REAL_OP_TIMEOUT_S_MIN, realDeployment, realTimeLoad } from './real-deployment.ts';
 import type { Choice, Draw, Load, Recipe, SystemFacts } from './recipe.ts';
 import { recipeNamed } from './recipes.ts';
 
@@ -113,7 +113,10 @@ function loadInTurn(
   const affordable = recipe.loads.filter(({ rate }) => rate <= rateMaxOf(subject));
   const listed =
     round === 0 || affordable.length === 0 ? first : inTurn(affordable, turn, `${recipe.name} load`);
-  const load = subject.isReal ? realTimeLoad(listed, isServer(subject.target)) : listed;
+  const { isReal, target, input } = subject;
+  const adapted = isReal ? realTimeLoad(listed, isServer(target)) : listed;
+  const isCondensed = isReal && target.kind === 'env' && openOptions(input, target).load;
+  const load = isCondensed ? condensedLoad(adapted) : adapted;
   const stretchedS = Math.min(
     load.timeLimitS * Math.min(2 ** misses, STRETCH.factorMax),
     STRETCH.timeLimitSMax,

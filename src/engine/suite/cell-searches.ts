@@ -23,7 +23,7 @@ export class CellSearches {
   static async of(
     cells: readonly Cell[],
     catalog: Catalog,
-    budget: RealSearch['budget'],
+    budget?: RealSearch['budget'],
   ): Promise<CellSearches> {
     const searches = new Map<string, CellSearch>();
     for (const cell of cells) {

@@ -42,7 +42,7 @@ export class Activity {
   latencyNs = 0;
   /** Updates have been failing or waiting since this time. Each served update resets it to infinity. */
   unservedSinceNs = Infinity;
-  /** The past periods in which updates failed or waited for longer than a healthy system lets them. */
+  /** The past periods of `downSinceNs` that lasted longer than `OUTAGE_NS_MIN`. */
   readonly outages: TimeSpan[] = [];
   /** The latest line that its node had not logged for a while. */
   rareLine: Trigger | null = null;
@@ -53,6 +53,8 @@ export class Activity {
   /** In a workload without updates, the reads have to show the system's progress. */
   #hasOnlyReads: boolean;
   readonly #loggedNs = new Map<string, number>();
+  /** Like `unservedSinceNs`, for operations of any kind. */
+  #silentSinceNs = Infinity;
   #next = 0;
 
   constructor(history: History, nodes: readonly NodeId[], concurrency: number) {
@@ -83,6 +85,11 @@ export class Activity {
     this.onEvent();
   }
 
+  /** Reads count too, because clients whose reads hang send no update that could show the outage. */
+  get downSinceNs(): number {
+    return Math.min(this.unservedSinceNs, this.#silentSinceNs);
+  }
+
   /** The node that accepted the latest update, if others refuse them: a leader, whatever it is called. */
   get leader(): NodeId | undefined {
     const serving = this.endpoints.filter(({ isServing }) => isServing);
@@ -110,6 +117,7 @@ export class Activity {
     // A deposed leader may go on serving reads.
     const isUpdate = !isRead || this.#hasOnlyReads;
     if (type === 'invoke') {
+      this.#silentSinceNs = Math.min(this.#silentSinceNs, timeNs);
       if (isUpdate && endpoint.isServing) this.sentNs = timeNs;
       if (isUpdate) this.unservedSinceNs = Math.min(this.unservedSinceNs, timeNs);
       return;
@@ -118,7 +126,7 @@ export class Activity {
     const error = history.errorAt(index);
     if (isUnsent(error)) return;
     const isServed = isFromState(responseKind(type, error));
-    if (isServed && isUpdate) this.#onServed(timeNs);
+    if (isServed) this.#onServed(timeNs, isUpdate);
     // An operation that times out is older than what the node has served since.
     if (isServed || invokedNs > endpoint.updatedNs) this.#setServing(endpoint, isServed, timeNs);
     if (type !== 'ok' || !isUpdate) return;
@@ -133,10 +141,13 @@ export class Activity {
     }
   }
 
-  #onServed(untilNs: number): void {
-    const fromNs = this.unservedSinceNs;
-    if (untilNs - fromNs > OUTAGE_NS_MIN) this.outages.push({ fromNs, untilNs });
-    this.unservedSinceNs = Infinity;
+  #onServed(timeNs: number, isUpdate: boolean): void {
+    const fromNs = this.downSinceNs;
+    this.#silentSinceNs = Infinity;
+    if (isUpdate) this.unservedSinceNs = Infinity;
+    // After a read, the outage continues from the first update that is still unserved.
+    const untilNs = Math.min(timeNs, this.downSinceNs);
+    if (untilNs > fromNs && timeNs - fromNs > OUTAGE_NS_MIN) this.outages.push({ fromNs, untilNs });
   }
 
   /** A failed operation tells a node that it is cut off. Without one, it keeps its stale beliefs. */

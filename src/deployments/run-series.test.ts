@@ -1,0 +1,23 @@
+import { expect, it, vi } from 'vitest';
+import { inSeries, quietContext } from '../engine/context.ts';
+import { oncePerSeries, RunSeries } from './run-series.ts';
+
+it('a step runs once per series and key, and again after a failure', async () => {
+  const series = new RunSeries();
+  await expect(oncePerSeries(series, ['a'], () => Promise.reject(new Error('no')))).rejects.toThrow('no');
+  let count = 0;
+  const step = (owner, key) => oncePerSeries(owner, [key], async () => ++count);
+  const results = [await step(series, 'a'), await step(series, 'b'), await step(series, 'a')];
+  expect([...results, await step(undefined, 'a')]).toEqual([1, 2, 1, 3]);
+});
+
+it('a series removes what it has shared after an error, and a failed removal is only a note', async () => {
+  const [note, remove] = [vi.fn(), vi.fn().mockRejectedValue(new Error('engine lost'))];
+  const work = async ({ series }) => {
+    await series.shared('key', async () => 'pool', remove);
+    throw new Error('seed failed');
+  };
+  await expect(inSeries(quietContext(undefined, note), work)).rejects.toThrow('seed failed');
+  expect(remove.mock.calls).toEqual([['pool']]);
+  expect(note.mock.calls).toEqual([[expect.stringContaining('engine lost')]]);
+});

@@ -1,0 +1,128 @@
+/**
+ * Default soaks on Docker. The part `bugs` gives three planted bugs of each system two minutes each, and the
+ * part `correct` gives each correct system ten minutes. Both need a quiet machine.
+ *
+ * `FAULTLINE_SALT` draws other bugs, `FAULTLINE_ROWS` is a regular expression that selects rows, and
+ * `FAULTLINE_BASELINE` is another built checkout, which soaks the same bugs. Results are cached for each
+ * build, together with the runs of each soak that has not ended as it should.
+ */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { Catalog } from '../../src/catalog.ts';
+import { EXIT } from '../../src/core/verdict/verdict.ts';
+import docker from '../../src/deployments/docker.ts';
+import { PROJECT } from '../paths.ts';
+import { drawnBugs } from './docker-bugs/draw.ts';
+import type { Bench, Row } from './main.ts';
+import { runMetered } from './shared/metered-command.ts';
+import { selected } from './shared/parts.ts';
+import { cached, summaryOf } from './shared/resumable.ts';
+
+const BUDGETS_S = { bug: 120, correct: 600 } as const;
+const SALT = process.env.FAULTLINE_SALT ?? '';
+const RESULTS = 'docker-bugs';
+
+interface Subject {
+  readonly system: string;
+  readonly bug?: string;
+}
+
+/** The fields of `soak --json` that are read here. A command that is rejected has only `error`. */
+interface SoakOutput {
+  readonly reasons?: readonly string[];
+  readonly error?: { readonly code: string; readonly message: string };
+  readonly totals?: { readonly seeds: number };
+}
+
+interface Measurement {
+  readonly figures: Row['figures'];
+  readonly reason: string;
+}
+
+/** The builds whose node image exists. */
+const warmedRoots = new Set<string>();
+
+/** The first run of a build makes its image, which must not count against a soak. */
+async function warmUp(root: string, cwd: string): Promise<void> {
+  if (warmedRoots.has(root)) return;
+  const args = 'test raft --on docker --nodes 1 --rate 10 --time-limit 3 --no-report'.split(' ');
+  const { exitCode, all } = await runMetered({ root, cwd }, args);
+  if (exitCode !== EXIT.valid && exitCode !== EXIT.unknown) throw new Error(`${root}:\n${all}`);
+  warmedRoots.add(root);
+}
+
+async function measureSoak({ system, bug }: Subject, root: string, cwd: string): Promise<Measurement> {
+  mkdirSync(cwd, { recursive: true });
+  await warmUp(root, cwd);
+  const budgetS = bug === undefined ? BUDGETS_S.correct : BUDGETS_S.bug;
+  const planted = bug === undefined ? [] : ['--bug', bug];
+  const args = ['soak', system, ...planted, '--on', 'docker', '--budget', String(budgetS), '--json'];
+  const startMs = performance.now();
+  const { exitCode, stdout, all } = await runMetered({ root, cwd }, args);
+  const wallS = (performance.now() - startMs) / 1000;
+  writeFileSync(path.join(cwd, 'output.txt'), all);
+  const { reasons = [], error, totals } = JSON.parse(stdout) as SoakOutput;
+  // A lost engine says nothing about the build, so it must not be cached as a miss.
+  if (error !== undefined) await checkEngine();
+  // The last seed may end after the budget, and its failure then comes too late.
+  const isFound = exitCode === EXIT.invalid && wallS <= budgetS;
+  const isExpected = bug === undefined ? exitCode === EXIT.valid : isFound;
+  if (isExpected) rmSync(cwd, { recursive: true });
+  const figures = {
+    [bug === undefined ? 'isValid' : 'isFound']: Number(isExpected),
+    isError: Number(error !== undefined),
+    wallS,
+    seeds: totals?.seeds ?? 0,
+  };
+  const reason = error?.message ?? reasons[0] ?? 'valid';
+  return { figures, reason: isExpected ? reason : `${reason}; see ${cwd}` };
+}
+
+async function checkEngine(): Promise<void> {
+  const { available, reason } = await docker.available();
+  if (!available) throw new Error(reason);
+}
+
+function buildDigest(root: string): string {
+  const stamp = readFileSync(path.join(root, '.cache/build-stamp.json'));
+  return createHash('sha256').update(stamp).digest('hex').slice(0, 16);
+}
+
+/** `roots` has the builds by label. They take turns, so that a change in the load affects them alike. */
+async function soakRows(subjects: readonly Subject[], roots: Record<string, string>): Promise<Row[]> {
+  const tables = Object.entries(roots).map(([label, root]) => ({ label, root, rows: [] as Row[] }));
+  for (const subject of subjects) {
+    const what = `${subject.system} ${subject.bug ?? 'correct'}`;
+    if (!new RegExp(process.env.FAULTLINE_ROWS ?? '').test(what)) continue;
+    for (const { label, root, rows } of tables) {
+      const name = `${RESULTS}/${what.replace(' ', '-')}-${buildDigest(root)}`;
+      const cwd = path.join(PROJECT, '.cache', name);
+      const { figures, reason } = await cached(name, () => measureSoak(subject, root, cwd));
+      const row = { what: `${label}: ${what}`, figures };
+      console.error(JSON.stringify({ ...row, reason }));
+      rows.push(row);
+    }
+  }
+  return tables.flatMap(({ label, rows }) => (rows.length === 0 ? [] : [...rows, summaryOf(label, rows)]));
+}
+
+const bench: Bench = {
+  about: `"soak --on docker" for ${BUDGETS_S.bug} s per bug (salt "${SALT}") and ${BUDGETS_S.correct} s per correct system.`,
+  async measure() {
+    const catalog = new Catalog();
+    const baseline = process.env.FAULTLINE_BASELINE;
+    const roots = { bugs: PROJECT, ...(baseline !== undefined && { baseline: path.resolve(baseline) }) };
+    const systems = catalog.names('target').map((system) => ({ system }));
+    const parts = selected({
+      bugs: async () => soakRows(await drawnBugs(SALT, catalog), roots),
+      correct: () => soakRows(systems, { systems: PROJECT }),
+    });
+    await checkEngine();
+    const rows: Row[] = [];
+    for (const part of parts) rows.push(...(await part()));
+    return rows;
+  },
+};
+
+export default bench;
