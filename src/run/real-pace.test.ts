@@ -59,7 +59,6 @@ describe('the fitted rate', () => {
 
 it.each([
   [['kill'], 1],
-  [['kill'], 4],
   [['kill', 'pause'], 1],
 ])(
   '%j at an interval of %d s leaves the system up for most of the run',

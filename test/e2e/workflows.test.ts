@@ -23,14 +23,16 @@ it('the action saves the history and uploads the reports even if the job is canc
   expect(saving.map((step) => step.if)).toEqual(Array(3).fill(expect.stringMatching(/^always\(\)/)));
 });
 
-it('the Docker suite runs every workload of every target', async () => {
+it('the Docker suite runs every workload of every target, with faults and without', async () => {
   const suite = await readSuite(path.join(ROOT, 'suites/nightly-docker.yaml'));
   const rowsOf = async (given) => {
     const tests = given.map((test) => ({ ...test, on: ['sim'] }));
     const cells = await cellsOf({ suite: { ...suite, tests }, night: 'any', catalog: new Catalog() });
-    return new Set(cells.map(({ row }) => row));
+    return cells.map(({ row, work }) => `${row} ${work.input.nemeses}`).sort();
   };
-  expect(await rowsOf(suite.tests)).toEqual(await rowsOf([{ ...suite.tests[0], targets: ['all'] }]));
+  const general = suite.tests.filter(({ targets }) => targets.includes('all'));
+  expect(general).toHaveLength(2);
+  expect(await rowsOf(suite.tests)).toEqual(await rowsOf(general.map((test) => ({ ...test, except: [] }))));
 });
 
 describe('workflows', () => {
