@@ -25,6 +25,7 @@ import { NodeFailure } from './core/node-failure.ts';
 import { type NodeOutage, OutageLog } from './core/outage.ts';
 import type { Plan, PlannedLoad } from './core/plan.ts';
 import type { ProgramAction } from './core/program-action.ts';
+import type { RunSeries } from './core/run-series.ts';
 import {
   isShrunk,
   loadMsOf,
@@ -42,7 +43,6 @@ import type { Reasoned } from './core/verdict/reason.ts';
 import type { RunEvidence } from './core/verdict/run-evidence.ts';
 import type { Counts } from './core/verdict/run-result.ts';
 import type { CheckResult } from './core/verdict/verdict.ts';
-import type { RunSeries } from './deployments/run-series.ts';
 import { Activity } from './run/adaptive/activity.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';

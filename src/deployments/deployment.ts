@@ -12,6 +12,7 @@ import type { NodeId } from '../core/node.ts';
 import type { NodeEvent } from '../core/node-event.ts';
 import type { ProgramAction } from '../core/program-action.ts';
 import type { Fork } from '../core/random.ts';
+import type { RunSeries } from '../core/run-series.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
@@ -20,7 +21,6 @@ import type { WhatIf } from '../core/what-if.ts';
 import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
 import type { LearnedResources } from '../target/resource-description.ts';
 import type { Bug } from '../target/target.ts';
-import type { RunSeries } from './run-series.ts';
 
 export interface ClusterSpec {
   readonly target: LoadedTarget;

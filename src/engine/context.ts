@@ -6,9 +6,9 @@
 import { Catalog } from '../catalog.ts';
 import type { LogLine } from '../core/cluster.ts';
 import { messageOf } from '../core/errors.ts';
+import { RunSeries } from '../core/run-series.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { RunSeries } from '../deployments/run-series.ts';
 import type { Progress } from '../run.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { WorkerLauncher } from './pool/launcher.ts';

@@ -1,11 +1,11 @@
 /** The runs of a series share containers, but no data, fault or process, and the series leaves nothing. */
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { RunSeries } from '../../src/core/run-series.ts';
 import { execIn } from '../../src/deployments/compose/exec.ts';
 import { connectEngine } from '../../src/deployments/docker/engine.ts';
 import { DIRECTORY_LABEL } from '../../src/deployments/docker/labels.ts';
 import { findMade } from '../../src/deployments/docker/removal.ts';
 import docker from '../../src/deployments/docker.ts';
-import { RunSeries } from '../../src/deployments/run-series.ts';
 import type { Capability } from '../../src/index.ts';
 import { User } from '../cli/user.ts';
 import { titled } from '../titled.ts';

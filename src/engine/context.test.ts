@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { inSeries, quietContext } from '../engine/context.ts';
-import { oncePerSeries, RunSeries } from './run-series.ts';
+import { oncePerSeries, RunSeries } from '../core/run-series.ts';
+import { inSeries, quietContext } from './context.ts';
 
 it('a step runs once per series and key, and again after a failure', async () => {
   const series = new RunSeries();
