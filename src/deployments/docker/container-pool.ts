@@ -44,7 +44,7 @@ state() {
   tc qdisc show
   ip -4 rule show
   ip -4 route show table all
-  ls -A /tmp /var/tmp /run/lock /dev/shm /home/node
+  ls -A /tmp /var/tmp /run/lock /dev/shm ~node
 } 2>/dev/null
 before=$(state)
 node ${AGENT} && rm -rf ${NODE_DIR} /dev/shm/* && [ "$(state)" = "$before" ] && echo '${RESTORED}' >&2
