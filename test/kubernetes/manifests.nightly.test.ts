@@ -94,6 +94,14 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
     await expectRemoved(output);
   });
 
+  it('a failure keeps the calls of a deleted pod and of its successor', async () => {
+    const faults = ['at: 0.5, fault: hold-step, for: 1, duration: 50ms', 'at: 3, fault: pod-delete, for: 1'];
+    const user = userOf(`${EXAMPLES}/redis`, faults);
+    await run(user, `lossy.yaml ${SCHEDULED} -t 5 --recovery 2`, 1);
+    const [{ steps }] = JSON.parse(user.read('runs', 'latest', 'calls.json')).witnesses;
+    expect(JSON.stringify(steps.steps.filter(({ isWitness }) => isWitness))).toMatch(/SADD.*SMEMBERS/);
+  });
+
   it('Redis with an append-only file is valid under each fault, and a back-off', async () => {
     const user = userOf(`${EXAMPLES}/redis`, [
       'at: 1, fault: kill, for: 1',
