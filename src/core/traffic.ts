@@ -3,7 +3,7 @@ import type { ActionDetail, ProgramAction } from './program-action.ts';
 
 /** A recording ends at either limit. A packet with data makes two events: it is sent, and it passes. */
 export const TRAFFIC_EVENTS_MAX = 200_000;
-export const TRAFFIC_BYTES_MAX: number = 32 * 1024 * 1024;
+export const TRAFFIC_BYTES_MAX = 32 * 1024 * 1024;
 
 /** `receive` means that the agent has let the bytes pass. Whether a program has read them is not known. */
 export type TrafficDetail = Extract<ActionDetail, { kind: 'connect' | 'send' | 'receive' | 'close' }>;

@@ -290,6 +290,13 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the best result so far is kept',
     ],
     [
+      '[Recorded traffic](explain.md#recorded-calls) of a real run',
+      'src/core TRAFFIC_BYTES_MAX',
+      'bytes',
+      OMITTED,
+    ],
+    ['Events in that recording, two for each packet with data', 'src/core TRAFFIC_EVENTS_MAX', '', OMITTED],
+    [
       'Reruns per revision in `bisect` by default (`--budget`)',
       'src/cli BISECT_BUDGET_S',
       's',
