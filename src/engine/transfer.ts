@@ -10,7 +10,7 @@ import { STATE_INVARIANTS } from '../core/state-invariant.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import type { RealRun, Transfer } from '../views/transfer.ts';
-import type { Context } from './context.ts';
+import { type Context, inSeries } from './context.ts';
 import { recordedRun } from './recorded-run.ts';
 import { type Destination, realForms, type SimulatedFailure } from './transfer/forms.ts';
 import { checkFaults } from './transfer/needs.ts';
@@ -33,7 +33,11 @@ export function isObservable({ checker }: Pick<Failure, 'checker'>): boolean {
   return !SIMULATOR_CHECKS.includes(checker);
 }
 
-export async function transfer(request: TransferRequest, context: Context): Promise<Transfer> {
+export function transfer(request: TransferRequest, context: Context): Promise<Transfer> {
+  return inSeries(context, (shared) => runForms(request, shared));
+}
+
+async function runForms(request: TransferRequest, context: Context): Promise<Transfer> {
   const { known, destination, count, runsDir } = request;
   const { catalog, signal } = context;
   const { source, failure } = known;
