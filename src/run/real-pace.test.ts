@@ -1,6 +1,7 @@
 /** The load and the outages of real runs. The simulator poses as `local`, so no real time passes. */
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../catalog.ts';
+import { FaultlineError } from '../core/errors.ts';
 import { scenarioOf } from '../engine/seeds/seed.ts';
 import { CellSearches } from '../engine/suite/cell-searches.ts';
 import { run } from '../run.ts';
@@ -89,4 +90,19 @@ it('a real cell of a suite follows recipes, unless it fixes its faults and its l
   expect(scenarios.filter(({ triggers }) => triggers !== undefined)).toEqual([]);
   const fixed = await specs({ nemeses: ['kill'], nemesisIntervalS: 3, rate: 100 });
   expect(fixed.map(({ open }) => open)).toEqual(Array(4).fill('sampled'));
+});
+
+it('a real cell replaces a seed whose sampled faults the machines lack, once', async () => {
+  const work = { input: { ...RAFT, on: 'docker' }, firstSeed: 0 };
+  const searches = await CellSearches.of([{ id: 'cell', work, seeds: 4 }], new Catalog());
+  const unit = { cell: 'cell', place: 1, work };
+  expect(searches.specOf(unit).open.lacking).toBeUndefined();
+  const errors = ['no-image', 'no-packet-queue', 'no-packet-queue'].map(
+    (code) => new FaultlineError(code, ''),
+  );
+  expect(errors.map((error) => searches.replace(unit, error))).toEqual([false, true, false]);
+  expect(searches.specOf(unit)).toMatchObject({
+    seed: 1,
+    open: { lacking: expect.arrayContaining(['net.reset']) },
+  });
 });

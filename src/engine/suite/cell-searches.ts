@@ -1,12 +1,14 @@
 /** Gives each cell of a suite the failover seeds and the search of a soak. */
 
 import type { Catalog } from '../../catalog.ts';
+import { lackingCapabilities } from '../../run/lacking-capabilities.ts';
 import { failoverSeeds } from '../search/failover-seeds.ts';
 import { openOptions } from '../search/open-options.ts';
 import { realDeployment } from '../search/real-deployment.ts';
 import { type RealSearch, Search } from '../search/search.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedOutcome } from '../seeds/seed-loop.ts';
+import { areFaultsDrawn } from '../seeds/swarm.ts';
 import type { Cell, Unit } from './unit.ts';
 
 interface CellSearch {
@@ -68,6 +70,19 @@ export class CellSearches {
   learns({ cell, place }: Unit): boolean {
     const own = this.#searches.get(cell);
     return own?.specs === null && place >= own.opening.length;
+  }
+
+  /**
+   * Leaves out the sampled faults that the seed's error shows to be impossible on these machines. Returns
+   * whether the unit has another seed now.
+   */
+  replace({ cell, place, work, spec }: Unit, error: unknown): boolean {
+    const own = this.#searches.get(cell);
+    if (!own?.search || spec !== undefined || place < own.opening.length) return false;
+    if (!('input' in work && areFaultsDrawn(work.input))) return false;
+    if (!own.search.leaveOut(lackingCapabilities(error))) return false;
+    own.specs?.splice(place);
+    return true;
   }
 
   learn(unit: Unit, spec: SeedSpec, outcome: SeedOutcome): void {

@@ -3,6 +3,7 @@
  * time, never both at once. Each result is on disk before the next one counts, and no seed that has a final
  * result is ever retried.
  */
+import { messageOf } from '../../core/errors.ts';
 import type { Context, SeedTracker } from '../context.ts';
 import { type Execution, runSeeds, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
 import { TimeBudget } from '../time-budget.ts';
@@ -102,6 +103,8 @@ class Explorer {
   readonly #started = new Set<string>();
   readonly #failed = new Set<string>();
   readonly #invalidCounts = new Map<string, number>();
+  /** The real units that run again at once, with other faults. */
+  readonly #replaced = new Set<Unit>();
   readonly #sites: CodeSites;
   #hasUnknownFailure = false;
 
@@ -142,16 +145,23 @@ class Explorer {
 
   /** Lazy, so that each seed is chosen in the light of all results so far. */
   *#jobsOf(units: Iterable<Unit>): Generator<UnitJob> {
-    for (const unit of units)
-      yield { unit, spec: this.#searches.specOf(unit), coverage: this.#searches.learns(unit) };
+    for (const unit of units) {
+      do yield { unit, spec: this.#searches.specOf(unit), coverage: this.#searches.learns(unit) };
+      while (this.#replaced.delete(unit));
+    }
   }
 
   async #runUnits({ execution }: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
     const { store, failFast, onFailure } = this.#request;
-    const { signal } = this.#context;
+    const { signal, observer } = this.#context;
     const mustStop = () => signal.aborted || (failFast && this.#hasUnknownFailure);
     if (mustStop()) return;
     const onOutcome = (outcome: SeedOutcome, { unit, spec }: UnitJob) => {
+      if ('error' in outcome && this.#searches.replace(unit, outcome.error)) {
+        observer.note(`faultline: ${unit.cell} continues without some faults: ${messageOf(outcome.error)}`);
+        this.#replaced.add(unit);
+        return mustStop();
+      }
       const line = lineOf(unit, spec, outcome);
       // A seed that the user cut short is left to `--resume`.
       const isCutShort = isError(line) || (line.valid === 'unknown' && !isUnconfirmed(line));
