@@ -38,7 +38,7 @@ export function conclusionLines(cause: Explained['cause']): string[] {
 /** `original` is the cause of the original run, if shrinking has lost it. */
 export function otherCauseLines(original: readonly string[] | undefined): string[] {
   return paragraph(
-    original ? ['The original run shows a cause that the shrunk run does not.', ...original] : [],
+    original ? ['This cause was recognized only in the run before shrinking.', ...original] : [],
   );
 }
 

@@ -15,3 +15,9 @@ it('an invariant that the conclusion quotes is not repeated', () => {
     [],
   );
 });
+
+it('a crash that the conclusion quotes is repeated only for the sake of its output', () => {
+  const crash = { kind: 'crash', type: 'exit', message: 'node n1 exited', steps: [], atMs: 10 };
+  expect(violationLines(crash, ['Node n1 exited.'])).toEqual([]);
+  expect(violationLines({ ...crash, steps: ['It logged this.'] }, ['Node n1 exited.'])).toHaveLength(2);
+});

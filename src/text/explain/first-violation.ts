@@ -12,7 +12,7 @@ export function firstViolationOf(results: readonly CheckResult[]): FirstViolatio
   return { kind, type, message, steps, atMs: atNs / 1e6, ...(invariant && { invariant }) };
 }
 
-/** Empty for an invariant whose message the conclusion already quotes in full. */
+/** Empty for a violation whose message the conclusion already quotes in full. */
 export function violationLines(violation: FirstViolation | null, conclusion: readonly string[]): string[] {
   if (violation === null) return [];
   const { kind, type, message, steps } = violation;
@@ -21,6 +21,8 @@ export function violationLines(violation: FirstViolation | null, conclusion: rea
     const isQuoted = conclusion.some((each) => each.includes(`${parts.text} (violating ${type}`));
     return isQuoted ? [] : [`First violated invariant, ${type}, ${datedText(parts)}`];
   }
+  const isRepeated = conclusion.join(' ').toLowerCase().includes(message.toLowerCase());
+  if (kind === 'crash' && isRepeated && steps.length === 0) return [];
   const heading = kind === 'crash' ? 'First crash' : `First violated ${kind}`;
   return [`${heading}: ${message}`, ...steps.map((step) => `  ${step}`)];
 }

@@ -16,7 +16,7 @@ const STEP_NOUNS: Readonly<Record<string, string>> = {
   reset: 'connection reset',
   hold: 'delay',
   close: 'connection close',
-  cut: 'partial reply',
+  cut: 'truncation',
 };
 const LINKS_MAX = 2;
 const STEP_CHARS_MAX = 40;
