@@ -1,7 +1,7 @@
 /** `node:crypto` and Web Crypto. Hashes and ciphers are the real ones; randomness comes from the seed. */
 import crypto from 'node:crypto';
 import type { ProgramHost } from '../program-host.ts';
-import { seededSign, seededSigner } from './signatures.ts';
+import { seededEncrypt, seededSign, seededSigner } from './signatures.ts';
 import { type Bytes, subtleCrypto, viewOf } from './subtle-crypto.ts';
 import { withCallback } from './thread-pool.ts';
 import { overriding, rejecting, rejectingPresent } from './unsupported.ts';
@@ -11,7 +11,7 @@ type AnyFunction = (...args: never[]) => unknown;
 /** These draw from OpenSSL's generator, which cannot be seeded. */
 const RANDOMIZED = [
   ...['generateKey', 'generateKeyPair', 'generatePrime'].flatMap((name) => [name, `${name}Sync`]),
-  ...['createDiffieHellman', 'createDiffieHellmanGroup', 'getDiffieHellman', 'createECDH', 'publicEncrypt'],
+  ...['createDiffieHellman', 'createDiffieHellmanGroup', 'getDiffieHellman', 'createECDH'],
   ...['DiffieHellman', 'DiffieHellmanGroup', 'encapsulate', 'randomUUIDv7'],
 ];
 
@@ -77,6 +77,7 @@ function simulatedCrypto(host: ProgramHost): object {
     hkdf: withCallback(host, crypto.hkdfSync),
     checkPrime: withCallback(host, crypto.checkPrimeSync),
     sign: eitherForm((hash: string, data: Buffer, key: unknown) => seededSign(host, hash, data, key)),
+    publicEncrypt: (key: unknown, data: Bytes | string) => seededEncrypt(host, key, data),
     createSign: Sign,
     Sign: Object.assign(Sign, { prototype: crypto.Sign.prototype }),
     verify: eitherForm(crypto.verify),

@@ -13,7 +13,7 @@ interface SignOptions {
   readonly saltLength?: number;
 }
 
-const { RSA_NO_PADDING, RSA_PKCS1_PSS_PADDING, RSA_PSS_SALTLEN_DIGEST } = crypto.constants;
+const { RSA_NO_PADDING, RSA_PKCS1_PADDING, RSA_PKCS1_PSS_PADDING, RSA_PSS_SALTLEN_DIGEST } = crypto.constants;
 
 /** The order of each curve's generator, in hexadecimal. */
 const ORDERS: Readonly<Record<string, string>> = {
@@ -27,16 +27,18 @@ const toInteger = (bytes: Buffer): bigint => BigInt(`0x${bytes.toString('hex')}`
 const toBytes = (value: bigint, size: number): Buffer =>
   Buffer.from(value.toString(16).padStart(size * 2, '0'), 'hex');
 
+/** Undefined for a key that is still encoded. */
+function parsedKey(key: unknown): KeyObject | undefined {
+  if (key instanceof crypto.KeyObject) return key;
+  const isWebKey = Object(key)[Symbol.toStringTag] === 'CryptoKey';
+  return isWebKey ? crypto.KeyObject.from(key as crypto.webcrypto.CryptoKey) : undefined;
+}
+
 /** The key argument of `crypto.sign`, in any of its forms. */
 function signOptionsOf(given: unknown): SignOptions {
   const hasOptions = Object(given).key !== undefined;
   const inner = hasOptions ? (given as { key: unknown }).key : given;
-  const key =
-    inner instanceof crypto.KeyObject
-      ? inner
-      : Object(inner)[Symbol.toStringTag] === 'CryptoKey'
-        ? crypto.KeyObject.from(inner as crypto.webcrypto.CryptoKey)
-        : crypto.createPrivateKey(given as string);
+  const key = parsedKey(inner) ?? crypto.createPrivateKey(given as string);
   return { ...(hasOptions ? (given as object) : {}), key };
 }
 
@@ -113,6 +115,22 @@ export function seededOaep(
   applyMask(hash, seed, block);
   applyMask(hash, block, seed);
   return crypto.publicEncrypt({ key, padding: RSA_NO_PADDING }, encoded);
+}
+
+/** `crypto.publicEncrypt`, with which a client sends its password to MySQL 8. */
+export function seededEncrypt(host: ProgramHost, given: unknown, data: unknown): Buffer {
+  // The real function validates the arguments.
+  const real = crypto.publicEncrypt(given as string, data as Buffer);
+  const { key: inner = given, padding, oaepHash = 'sha1', oaepLabel = '', encoding } = Object(given);
+  if (padding === RSA_NO_PADDING) return real;
+  if (padding === RSA_PKCS1_PADDING) return host.unsupported('crypto.publicEncrypt with RSA_PKCS1_PADDING');
+  const [message, label] = [data, oaepLabel].map((each) =>
+    ArrayBuffer.isView(each)
+      ? Buffer.from(each.buffer, each.byteOffset, each.byteLength)
+      : Buffer.from(each, encoding),
+  );
+  const key = parsedKey(inner) ?? crypto.createPublicKey(given as string);
+  return seededOaep(host.entropy, oaepHash, message!, label!, key);
 }
 
 /** EMSA-PSS of RFC 8017, section 9.1.1. */
