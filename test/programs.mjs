@@ -43,6 +43,7 @@ const ADDED_BY_TIER = {
     { programs: ['influxd'], debian: ['influxdb'] },
     { programs: ['mariadbd', 'rsync', 'lsof'], debian: ['mariadb-server', 'galera-4', 'rsync', 'lsof'] },
     { programs: ['mongod'], conda: 'mongodb' },
+    { programs: ['mysqld'], conda: 'mysql-server=8.4' },
     { programs: ['mosquitto'], debian: ['mosquitto'] },
     { programs: ['nats-server'], debian: ['nats-server'] },
     { programs: ['rabbitmq-server'], debian: ['rabbitmq-server'] },

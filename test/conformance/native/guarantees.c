@@ -331,3 +331,35 @@ static void increment_in_turns(int uses_locks) {
 
 CASE(race_after_unlock) { increment_in_turns(1); }
 CASE(race_after_close) { increment_in_turns(0); }
+
+static volatile int turn, trapped;
+
+static void *answer_turns(void *unused) {
+  sigset_t all;
+  sigfillset(&all), pthread_sigmask(SIG_BLOCK, &all, 0);
+  for (int i = 1; i < 20; i += 2) {
+    static long rounds;
+    while (turn != i) __asm__ volatile("pause; incq %0" : "+m"(rounds));
+    turn++;
+  }
+  return unused;
+}
+
+static void note_trap(int number) { trapped = number; }
+
+// Prints how long the threads took to pass a turn back and forth, and then how long two computations took.
+CASE(spin_in_turns) {
+  struct timespec times[3];
+  pthread_t other;
+  signal(SIGTRAP, note_trap), clock_gettime(CLOCK_MONOTONIC, &times[0]);
+  pthread_create(&other, 0, answer_turns, 0);
+  for (int i = 0; i < 18; i += 2)
+    while (!__sync_bool_compare_and_swap(&turn, i, i + 1));
+  getppid(), clock_gettime(CLOCK_MONOTONIC, &times[1]);
+  // These loops repeat their general registers, but they make progress.
+  static long count = 30000000;
+  __asm__ volatile("1: decq %0; jnz 1b" : "+m"(count));
+  for (volatile double sum = 0; sum < 1e7; sum += 1);
+  clock_gettime(CLOCK_MONOTONIC, &times[2]), raise(SIGTRAP);
+  printf("%ld %ld %d\n", times[1].tv_nsec - times[0].tv_nsec, times[2].tv_nsec - times[1].tv_nsec, trapped);
+}

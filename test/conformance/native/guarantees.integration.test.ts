@@ -317,6 +317,15 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     expect(again).toBe(count);
   });
 
+  it('yields in a spin loop at the same point in every run, and never in a computation', () => {
+    const [first, again] = [1, 2].map(() => simulate([program, 'spin_in_turns']).stdout);
+    const [spunNs, computedNs, trap] = first.split(/\s/).map(Number);
+    expect(again).toBe(first);
+    expect(spunNs).toBeGreaterThan(100_000);
+    expect(computedNs).toBeLessThan(1000);
+    expect(trap).toBe(5);
+  });
+
   it('cannot sync through an O_PATH descriptor', () => {
     expect(simulate([program, 'sync_path_only']).stdout).toBe('1 1\ndone\n');
   });

@@ -13,6 +13,7 @@ import { isFailedProbe } from './library-probes.ts';
 import { GuestLimits } from './limits.ts';
 import type { GuestMachine } from './machine.ts';
 import { Blocked, type Outcome, PASS, type Result, unsupported, type Wait } from './outcome.ts';
+import { SpinWatch } from './spin-watch.ts';
 import type { Thread } from './thread.ts';
 import { emulateCounter } from './time-stamp-counter.ts';
 
@@ -32,13 +33,13 @@ export class Dispatcher {
   readonly #check: SelfCheck;
   readonly #limits: GuestLimits;
   readonly #log = CallLog.open();
-  #running: Thread | undefined;
-  readonly #onTick = (): void => this.#limits.onTick(this.#running!);
+  readonly #spinWatch: SpinWatch;
 
   constructor(machine: GuestMachine) {
     this.#machine = machine;
     this.#check = machine.kernel.world.selfCheck;
     this.#limits = new GuestLimits(machine.kernel.world);
+    this.#spinWatch = new SpinWatch(this.#limits);
   }
 
   run(thread: Thread): void {
@@ -91,7 +92,6 @@ export class Dispatcher {
     const page = host.area.clock;
     this.#check.that(thread.wait === null, 'a thread continues only when its call has a result');
     this.#check.that(thread.process.task.isAlive, 'no thread outlives its process');
-    this.#running = thread;
     thread.isPassing = false;
     this.#limits.onResume(thread);
     for (let signal = 0; ; ) {
@@ -100,11 +100,15 @@ export class Dispatcher {
       page[CLOCK_PAGE.epochS] = EPOCH_S;
       page[CLOCK_PAGE.readNs] = CLOCK_READ_NS;
       page[CLOCK_PAGE.readsLeft] = CLOCK_READS_MAX;
-      let status = thread.tracee.resume(signal, this.#onTick);
+      let status = this.#spinWatch.resume(thread, signal);
       while (status === STOP.trap && shared.breakpoints?.onTrap(thread))
-        status = thread.tracee.resume(0, this.#onTick);
+        status = this.#spinWatch.resume(thread, 0);
       clock.monotonicNs = page[CLOCK_PAGE.monotonicNs]! + CALL_NS;
       if (status === STOP.call) return true;
+      if (status === 'spins') {
+        thread.yieldInSpin();
+        return false;
+      }
       if (hasEnded(status))
         throw new Error('its process was ended from outside, or made a 32-bit system call');
       thread.restoreRegisters();

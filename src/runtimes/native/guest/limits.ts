@@ -43,8 +43,8 @@ export class GuestLimits {
     const limitS = limitOf('FAULTLINE_HANG_TIMEOUT', mayCompile ? CONTAINER_HANG_TIMEOUT_S : undefined);
     if (cpuS - this.#fromS >= limitS)
       unsupported(
-        `it has computed for ${limitS} s without a system call (FAULTLINE_HANG_TIMEOUT); threads switch ` +
-          'only at system calls, so a loop that waits for another thread never ends',
+        `it has computed for ${limitS} s without a system call (FAULTLINE_HANG_TIMEOUT); a loop that waits ` +
+          'for another thread never ends if its variables keep changing',
       );
   }
 

@@ -1,6 +1,6 @@
 /**
  * Runs the threads of a machine, one at a time. A turn is one event of the world, in which a seeded choice of
- * thread makes a few system calls. Threads switch nowhere else.
+ * thread makes a few system calls. Threads switch nowhere else, except in a spin loop.
  */
 
 import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';

@@ -14,6 +14,8 @@ const NAME_BYTES_MAX = 15;
 const ALL_SIGNALS = 0xffff_ffff_ffff_ffffn;
 /** A thread that polls waits for something else, so each further poll lets more time pass. */
 const BACKOFF = { freeCalls: 4, stepNs: NS_PER_US, maxNs: NS_PER_MS } as const;
+/** Each check of a spinning thread costs hundreds of single steps, so the pause between two doubles. */
+const SPIN_PAUSE = { firstNs: 50 * NS_PER_US, maxNs: 50 * NS_PER_MS } as const;
 
 export class Thread {
   readonly process: GuestProcess;
@@ -37,6 +39,8 @@ export class Thread {
   exitFutex = 0;
   /** A pause has woken it, and its call has not noticed that yet. */
   wasStopped = false;
+  /** How many of its latest stops in a row were in a spin loop. */
+  spinCount = 0;
   /** What the kernel counts it by, unless it is the first of its process. */
   readonly #kernelId: number | undefined;
   #isAsleep = false;
@@ -95,6 +99,15 @@ export class Thread {
       Math.min(this.#idleCalls * BACKOFF.stepNs, BACKOFF.maxNs),
     );
     return new Blocked({ deadline, onTimeout: () => result, onSignal: 'defer', isBackoff: true });
+  }
+
+  /** Lets time pass and other threads run, before this thread continues its spin loop. */
+  yieldInSpin(): void {
+    const { clock } = this.process.machine;
+    const pauseNs = Math.min(SPIN_PAUSE.firstNs * 2 ** (this.spinCount - 1), SPIN_PAUSE.maxNs);
+    this.#isAsleep = true;
+    this.#unwatch = [];
+    this.#timer = clock.wakeAt(clock.after(pauseNs), this.wake);
   }
 
   sleep(wait: Wait): void {

@@ -9,6 +9,8 @@ import { SharedArea } from './shared-area.ts';
 
 /** A wait for a guest is interrupted this often, so that one which never stops is noticed. */
 const TICK_MS = 250;
+/** A program that has spun once will spin again: MySQL does so whenever it starts a thread. */
+const SHORT_TICK_MS = 3;
 /** A real-time signal that Node does not use. */
 const TICK_SIGNAL = 60;
 const SIGEV_THREAD_ID = 4;
@@ -66,7 +68,16 @@ export class TracerHost {
     this.addon.interruptOn(TICK_SIGNAL);
     const event = padded(SIGEVENT_BYTES, longs(0), ints(TICK_SIGNAL, SIGEV_THREAD_ID, this.call('gettid')));
     this.call('timer_create', CLOCK.MONOTONIC, event, this.#timer);
-    const tickNs = TICK_MS * NS_PER_MS;
+    this.#tickEvery(TICK_MS);
+  }
+
+  /** The short ticks last until the last guest has ended. */
+  shortenTicks(): void {
+    this.#tickEvery(SHORT_TICK_MS);
+  }
+
+  #tickEvery(tickMs: number): void {
+    const tickNs = tickMs * NS_PER_MS;
     this.call('timer_settime', this.#timer.readInt32LE(), 0, longs(0, tickNs, 0, tickNs));
   }
 

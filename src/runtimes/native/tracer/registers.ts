@@ -12,6 +12,7 @@ export const REGISTER = {
   rdi: 14,
   call: 15,
   rip: 16,
+  flags: 18,
   rsp: 19,
   fsBase: 21,
 } as const;

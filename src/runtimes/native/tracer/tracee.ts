@@ -12,15 +12,24 @@ export const PTRACE = {
   PEEKTEXT: 1,
   POKETEXT: 4,
   CONT: 7,
+  SINGLESTEP: 9,
+  GETFPREGS: 14,
   SYSCALL: 24,
   SETOPTIONS: 0x4200,
+  GETSIGINFO: 0x4202,
   SETSIGINFO: 0x4203,
   GETSIGMASK: 0x420a,
   SETSIGMASK: 0x420b,
 } as const;
 
 /** Wait statuses. */
-export const STOP = { call: 0x7_057f, exec: 0x4_057f, entryOrExit: 0x857f, trap: 0x57f } as const;
+export const STOP = {
+  call: 0x7_057f,
+  exec: 0x4_057f,
+  entryOrExit: 0x857f,
+  trap: 0x57f,
+  interrupted: 0x137f,
+} as const;
 
 const INTERRUPTED = -errnoNumber('EINTR');
 const PTRACE_CALL = numberOfCall('ptrace');
