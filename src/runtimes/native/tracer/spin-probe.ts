@@ -6,16 +6,17 @@
  */
 import { attempt, Errno } from '../../../sim/kernel/errno.ts';
 import { SIG } from '../abi/constants.ts';
-import { REGISTER, Registers } from './registers.ts';
+import { REGISTER } from './registers.ts';
 import { PTRACE, STOP, type Tracee } from './tracee.ts';
 
-/** A loop that counts in memory repeats its registers, but changes the parity flag within a few rounds. */
-const EQUAL_ROUNDS = 8;
+/** A loop that counts in memory repeats its registers, but changes the parity flag within four rounds. */
+const EQUAL_ROUNDS = 5;
 /** A function's variables lie on both sides of the stack pointer. */
 const STACK = { belowBytes: 128, bytes: 384 } as const;
 /** The opcodes of a conditional jump, move or set, in hexadecimal, after an optional REX prefix. */
 const TESTS_FLAGS = /^(4.)?(7|0f[489])/;
 const OPCODE_BYTES = 3;
+const WORD_BYTES = 8;
 const FLOAT_REGISTER_BYTES = 512;
 const SIGINFO = { bytes: 128, code: 8 } as const;
 const TRAP_TRACE = 2;
@@ -42,20 +43,33 @@ export function probeForSpin(tracee: Tracee, options: ProbeOptions): ProbeResult
   return result;
 }
 
+interface State {
+  /** The general registers, without the flags. */
+  readonly registers: string;
+  /**
+   * 0 unless the next instruction tests the flags. MongoDB's loops add to statistics in memory, which changes
+   * the flags but decides nothing.
+   */
+  readonly testedFlags: number;
+}
+
 function findLoop(tracee: Tracee, { instructionsMax, offset }: ProbeOptions): ProbeResult {
-  const states: string[] = [];
+  const states: State[] = [];
   // As in the Knuth-Morris-Pratt algorithm: how many states, up to each one, repeat the first states.
   const repeated: number[] = [];
   for (;;) {
     const state = nextState(tracee);
     if (typeof state === 'number') return state;
     let count = repeated.at(-1) ?? 0;
-    while (count > 0 && states[count] !== state) count = repeated[count - 1]!;
-    if (states[count] === state) count++;
+    while (count > 0 && states[count]!.registers !== state.registers) count = repeated[count - 1]!;
+    if (states[count]?.registers === state.registers) count++;
     repeated.push(count);
     const period = states.push(state) - count;
     if (period > instructionsMax) return 'computes';
-    if (states.length >= EQUAL_ROUNDS * period) return confirmLoop(tracee, states.slice(-period), offset);
+    if (states.length < EQUAL_ROUNDS * period) continue;
+    if (states.some((each, i) => each.testedFlags !== states[i % period]!.testedFlags)) return 'computes';
+    const round = states.slice(-period).map(({ registers }) => registers);
+    return confirmLoop(tracee, round, offset);
   }
 }
 
@@ -77,16 +91,17 @@ function smallestPosition(round: readonly string[]): number {
     .reduce((a, b) => (from(a) <= from(b) ? a : b));
 }
 
-function follow(tracee: Tracee, expectedStates: readonly string[]): ProbeResult {
-  for (const expected of expectedStates) {
+function follow(tracee: Tracee, expectedRegisters: readonly string[]): ProbeResult {
+  for (const expected of expectedRegisters) {
     const state = nextState(tracee);
-    if (state !== expected) return typeof state === 'number' ? state : 'computes';
+    if (typeof state === 'number') return state;
+    if (state.registers !== expected) return 'computes';
   }
   return 'spins';
 }
 
-/** Runs one instruction. Returns the general registers, or the status of a stop for another reason. */
-function nextState(tracee: Tracee): string | number {
+/** Runs one instruction. A number is the status of a stop for another reason. */
+function nextState(tracee: Tracee): State | number {
   const status = tracee.step(PTRACE.SINGLESTEP, 0, tracee.registers);
   // An interruption that came too late for the thread's previous stop arrives now.
   if (status === STOP.interrupted) return nextState(tracee);
@@ -94,19 +109,19 @@ function nextState(tracee: Tracee): string | number {
   const info = Buffer.allocUnsafe(SIGINFO.bytes);
   tracee.request(PTRACE.GETSIGINFO, 0, info);
   const code = info.readInt32LE(SIGINFO.code);
-  return code === TRAP_TRACE || code === TRAP_BRKPT ? decidingRegisters(tracee) : status;
+  return code === TRAP_TRACE || code === TRAP_BRKPT ? currentState(tracee) : status;
 }
 
-/**
- * The flags count only where the next instruction tests them. MongoDB's loops add to statistics in memory,
- * which changes the flags but decides nothing.
- */
-function decidingRegisters({ registers, memory }: Tracee): string {
+function currentState({ registers, memory }: Tracee): State {
   const code = attempt(() => memory.read(registers.get(REGISTER.rip), OPCODE_BYTES));
-  const state = new Registers();
-  state.copyFrom(registers);
-  if (!(code instanceof Errno || TESTS_FLAGS.test(code.toString('hex')))) state.set(REGISTER.flags, 0);
-  return state.bytes.toString('latin1');
+  const isTest = code instanceof Errno || TESTS_FLAGS.test(code.toString('hex'));
+  const flagsAt = REGISTER.flags * WORD_BYTES;
+  return {
+    registers: Buffer.from(registers.bytes)
+      .fill(0, flagsAt, flagsAt + WORD_BYTES)
+      .toString('latin1'),
+    testedFlags: isTest ? registers.get(REGISTER.flags) : 0,
+  };
 }
 
 /** The other places in which a loop may keep its progress. */
