@@ -43,6 +43,7 @@ import type { Reasoned } from './core/verdict/reason.ts';
 import type { RunEvidence } from './core/verdict/run-evidence.ts';
 import type { Counts } from './core/verdict/run-result.ts';
 import type { CheckResult } from './core/verdict/verdict.ts';
+import { noteInput } from './input-files.ts';
 import { Activity } from './run/adaptive/activity.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
@@ -399,6 +400,8 @@ async function runAssembled(
   const findings = mask.messages({ results: withLikelyCause(weighed, history), evidence });
   const record = { scenario, history, faults, ...findings };
   const code = cluster.codeCoverage?.() ?? [];
+  const hostLookups = cluster.hostLookups?.() ?? [];
+  for (const { path, isRead } of hostLookups) if (isRead) noteInput(path);
   const nativeFiles = [...(cluster.nativeFiles?.() ?? []), ...(cluster.inputDigests ?? [])];
   const ran = {
     counts,
@@ -409,7 +412,7 @@ async function runAssembled(
     awaitingNemeses: parts.nemeses.filter(({ awaitsRequests }) => awaitsRequests).map(({ name }) => name),
     durationMs,
     ...(request.recorder && { outages: mask.messages(outages.before(durationMs)) }),
-    ...(nativeFiles.length > 0 && { nativeFiles, hostLookups: cluster.hostLookups?.() ?? [] }),
+    ...(nativeFiles.length > 0 && { nativeFiles, hostLookups }),
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
     ...shortRecoveryEnd(stage),
   };

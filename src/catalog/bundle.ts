@@ -9,6 +9,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Loader, OnResolveArgs, OnResolveResult, Plugin, PluginBuild } from 'esbuild';
 import { isServiceFailure } from '../core/esbuild-service.ts';
 import { ROOT } from '../deployments/linux/package-root.ts';
+import { noteInput } from '../input-files.ts';
 
 export interface BundleOptions {
   readonly outfile: string;
@@ -80,7 +81,9 @@ function fileScope(sources: string[]): Plugin {
   return {
     name: 'file-scope',
     setup(build) {
-      build.onLoad({ filter: SOURCE_FILE, namespace: 'file' }, ({ path: file }) => {
+      build.onLoad({ filter: /.*/, namespace: 'file' }, ({ path: file }) => {
+        noteInput(file);
+        if (!SOURCE_FILE.test(file)) return undefined;
         sources.push(file);
         const text = readFileSync(file, 'utf8');
         if (!/import\.meta|__filename|__dirname|require\.resolve/.test(text)) return undefined;
@@ -140,6 +143,7 @@ async function resolvePackage(
     return kind === 'import-statement' ? undefined : { path: specifier, external: true };
   if (found.external) return undefined;
   const file = found.path;
+  noteInput(file);
   const isInstalled = file.split(path.sep).includes('node_modules') && /\.[cm]?js$/.test(file);
   const isExternal = file.endsWith('.node') || (isInstalled && (!isStandalone || hasNativeAddon(file)));
   if (!isExternal) return request === specifier ? undefined : { path: file };

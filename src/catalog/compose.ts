@@ -93,9 +93,10 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
   const clientService = ownService ?? options.clientService;
   if (clientService !== undefined && !UNFINISHED.test(clientService) && !services.includes(clientService))
     throw new BadInputError('unknown-name', unknownName('clientService', clientService, services));
+  const composeFiles = source.files.length > 0 ? files : defaultFilesIn(directory);
   const { clients, inFile, ports, ...clientRole } = await composeClients({
     ...{ model, services, clientService, settings: Object.keys(given.settings ?? {}) },
-    files: source.files.length > 0 ? files : defaultFilesIn(directory),
+    files: composeFiles,
     inFile: withProgramsIn(directory, withLongForm(options).clients),
     written: options,
     module: { file, clients: given.clients },
@@ -106,6 +107,7 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
   if (next !== undefined && upgradedNodes.length === 0) throw unsupported('the upgrade changes only jobs');
   const stack: Stack = {
     program,
+    files: typeof upgrade === 'string' ? [...composeFiles, upgrade] : composeFiles,
     directory,
     environment,
     notes: notesOn(source.files),

@@ -7,6 +7,7 @@ import { quoted } from '../core/escaping/shell-word.ts';
 import { MANIFESTS_BYTES_MAX } from '../core/limits.ts';
 import { BAD_MANIFESTS } from '../deployments/kubernetes/manifests/findings.ts';
 import type { Manifest } from '../deployments/kubernetes/manifests/manifest.ts';
+import { noteInput } from '../input-files.ts';
 import {
   dataFilesUnder,
   type InputSource,
@@ -80,6 +81,7 @@ function tooLarge(name: string): BadInputError {
 }
 
 function textOf(file: string): string {
+  noteInput(file);
   if (isTooLarge(file)) throw tooLarge(file);
   try {
     return decodeText(readFileSync(file));

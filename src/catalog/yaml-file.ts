@@ -5,6 +5,7 @@ import type * as Yaml from 'yaml';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { YAML_ALIASES_MAX, YAML_BYTES_MAX, YAML_DEPTH_MAX, YAML_VALUES_MAX } from '../core/limits.ts';
 import { type FieldNamer, findProblem, type Path } from '../core/schema.ts';
+import { noteInput } from '../input-files.ts';
 import { currentPath } from './moved-paths.ts';
 
 export interface YamlSource {
@@ -124,6 +125,7 @@ export function syntaxError(
 }
 
 function readText(file: string, option: string): string {
+  noteInput(file);
   let bytes: Buffer | null;
   try {
     bytes = statSync(file).size > YAML_BYTES_MAX ? null : readFileSync(file);

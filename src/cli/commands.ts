@@ -300,14 +300,20 @@ ${EXIT_CODES}`,
 const exportHistory: CommandSpec = {
   name: 'export',
   positionals: { history: 'A history file, or a stored run: directory, name, or "latest"' },
-  summary: "Write a history for other tools: Jepsen's EDN, JSON Lines, or OpenTelemetry spans",
-  common: ['format', 'out', 'endpoint', 'from', 'fields', 'runs', 'json'],
+  summary: 'Write a history for other tools, or a failure as a report for a maintainer',
+  common: ['format', 'out', 'endpoint', 'finding', 'from', 'fields', 'runs', 'json'],
   groups: {
     'Export:': {
       format: { takes: 'NAME', doc: 'edn, jsonl or otlp (default: edn)' },
       out: { takes: 'FILE', doc: 'Where to write it (default: standard output)' },
       endpoint: { takes: 'URL', doc: 'Send it as spans to this OTLP/HTTP receiver instead' },
       ...RUNS_OPTION,
+    },
+    'Finding:': {
+      finding: { takes: 'DIR', doc: 'Write a report and the files that reproduce the failure there instead' },
+      include: { list: true, takes: 'PATHS', doc: 'Further files and directories to copy' },
+      project: { takes: 'DIR', doc: 'Copy no file from outside it (default: the current project)' },
+      ...MODULE_OPTION,
     },
     'History file:': {
       from: { takes: 'NAME', doc: `${FORMAT_DOC} (default: detected)` },
@@ -321,7 +327,9 @@ const exportHistory: CommandSpec = {
   faultline export history.log --format jsonl
       the log of another tool as JSON Lines
   faultline export latest --endpoint http://localhost:4318
-      operations, faults and anomalies as spans, for Jaeger`,
+      operations, faults and anomalies as spans, for Jaeger
+  faultline export latest --finding lost-write
+      after explain: Markdown for an issue, and the files to attach`,
   load: async () => (await import('./commands/export.ts')).exportHistory,
 };
 

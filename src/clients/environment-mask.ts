@@ -51,7 +51,7 @@ function partsOfSecret([key, value]: readonly [string, string]): string[] {
 }
 
 /** Masks the start of the secret before an ellipsis, and its end after one. */
-function withoutCutParts(text: string, secret: string): string {
+export function withoutCutParts(text: string, secret: string): string {
   if (!text.includes('…')) return text;
   let masked = text;
   for (let length = Math.min(secret.length - 1, text.length); length >= LENGTH_MIN; length--)
@@ -93,8 +93,8 @@ export class EnvironmentMask {
       .flatMap(formsOf);
   }
 
-  text(text: string): string {
-    return this.#forms.reduce((masked, form) => masked.replaceAll(form, MASK), text);
+  text(text: string, replacement: (secret: string) => string = () => MASK): string {
+    return this.#forms.reduce((masked, form) => masked.replaceAll(form, replacement), text);
   }
 
   /**

@@ -1,7 +1,9 @@
 /** The options that the ready-made roles share, and their validation. */
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
+import { noteInput } from '../input-files.ts';
 import type { ServerNode, ServerRole } from '../target/server-target.ts';
 
 /** A server's configuration, by the names in its own documentation. */
@@ -101,6 +103,7 @@ export function schemaFiles(
     const name = String(schemaFile).split('/').at(-1)!;
     try {
       files[`schema/${name}`] = readFileSync(schemaFile, 'utf8');
+      noteInput(schemaFile instanceof URL ? fileURLToPath(schemaFile) : schemaFile);
     } catch (error) {
       reject(role, `cannot read schemaFile: ${messageOf(error)}`);
     }

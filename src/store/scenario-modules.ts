@@ -120,7 +120,7 @@ export function portable(scenario: Scenario, file: string): Scenario {
   };
   return {
     ...scenario,
-    target: relocated(scenario.target),
+    target: filesIn(scenario.target).map(relocated).join(COMPOSE_FILE_SEPARATOR),
     workload: relocated(scenario.workload),
     ...(scenario.extraCheckers && { extraCheckers: scenario.extraCheckers.map(relocated) }),
     nemeses: scenario.nemeses.map(relocated),
@@ -218,7 +218,7 @@ function whyUntrusted(file: string, root: string, origin: string): string | unde
 }
 
 /** A run directory, a suite directory, or the default parent of such directories. */
-function holdsResults(dir: string): boolean {
+export function holdsResults(dir: string): boolean {
   const has = (name: string) => existsSync(path.join(dir, name));
   if (has('suite.json') && has('results.jsonl')) return true;
   return (has(FILES.scenario) && has(FILES.history)) || path.basename(dir) === RUNS_DIR;
@@ -228,7 +228,7 @@ function holdsResults(dir: string): boolean {
  * The enclosing Git work tree, or else the nearest package, or else the working directory. A home directory
  * under version control is not a project: it contains the downloads.
  */
-function projectRoot(cwd: string): string {
+export function projectRoot(cwd: string): string {
   const here = realpathSync(cwd);
   const dirs = [here, ...ancestors(here)].filter((dir) => !isWithin(dir, homedir()));
   const nearestWith = (name: string) => dirs.find((dir) => existsSync(path.join(dir, name)));
@@ -236,7 +236,7 @@ function projectRoot(cwd: string): string {
 }
 
 /** Nearest first. */
-function ancestors(file: string): string[] {
+export function ancestors(file: string): string[] {
   const parent = path.dirname(file);
   return parent === file ? [] : [parent, ...ancestors(parent)];
 }

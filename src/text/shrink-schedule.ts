@@ -83,7 +83,7 @@ function faultText({ fault, on, forS }: ScheduledFault): string {
 }
 
 /** One fault per line, in the format of `--schedule`. */
-export function scheduleLines({ faults }: Schedule): string[] {
+export function scheduleLines({ faults }: Pick<Schedule, 'faults'>): string[] {
   return faults.map(({ atS, forS, fault, on, settings, texts = {} }) => {
     const victims = on.length === 1 ? scalar(on[0]!) : `[${on.map(scalar).join(', ')}]`;
     const fields = [
@@ -98,7 +98,7 @@ export function scheduleLines({ faults }: Schedule): string[] {
   });
 }
 
-export function scheduleYaml(schedule: Schedule): string {
+export function scheduleYaml(schedule: Pick<Schedule, 'faults'>): string {
   return `${scheduleLines(schedule).join('\n')}\n`;
 }
 

@@ -17,7 +17,12 @@ import { historyRequestOf } from '../options/history-input.ts';
 import { sendTraces, tracesUrl } from '../otlp-http.ts';
 import type { Terminal } from '../terminal.ts';
 
-export const exportHistory: Command = async (options, { terminal }) => {
+export const exportHistory: Command = async (options, session) => {
+  if (options.has('finding')) return (await import('./export-finding.ts')).exportAsFinding(options, session);
+  const misplaced = ['project', 'include', 'module'].find((name) => options.has(name));
+  if (misplaced !== undefined)
+    throw new BadInputError('bad-option', `--${misplaced} applies only with --finding`);
+  const { terminal } = session;
   const endpoint = options.text('endpoint');
   const url = endpoint === undefined ? undefined : tracesUrl(endpoint);
   const format = exportFormatNamed(options.text('format') ?? (url === undefined ? 'edn' : 'otlp'));

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { BadInputError, messageOf } from '../../core/errors.ts';
+import { noteInput } from '../../input-files.ts';
 import type { TlsDescription } from '../../target/client-description.ts';
 import type { Address } from '../protocol.ts';
 import { fillText, globalValue } from '../template.ts';
@@ -34,6 +35,7 @@ function pemText(field: string, file: string): string {
     // The error of a missing file would quote the key.
     if (file.includes('-----BEGIN')) throw new Error('it holds the PEM text itself');
     const text = readFileSync(file, 'utf8');
+    noteInput(file);
     if (!text.includes('-----BEGIN')) throw new Error(`${file} has another format`);
     return text;
   } catch (error) {

@@ -9,6 +9,8 @@ import { type ComposeModel, type Replica, unescaped } from './model.ts';
 
 export interface Stack {
   readonly program: ComposeProgram;
+  /** The Compose files, with the override file of an upgrade. */
+  readonly files?: readonly string[];
   /** The directory of the first Compose file. */
   readonly directory: string;
   /** The target's variables. Compose reads them again when it creates secrets and builds images. */

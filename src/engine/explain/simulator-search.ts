@@ -83,7 +83,7 @@ export async function searchSimulator(request: SearchRequest, context: Context):
 }
 
 /** The same system under the same kinds of faults; timing and load are sampled per seed. */
-function simulatedInput(scenario: Scenario): ScenarioInput {
+export function simulatedInput(scenario: Scenario): ScenarioInput {
   // A real run that was stored without `testsFirstStart` had no sync before its load.
   const { target, workload, nemeses, bug, testsFirstStart = true } = scenario;
   // Settings may depend on the names of the nodes.

@@ -20,7 +20,7 @@ const NAME = new RegExp(
 const FIELD = /(?<![\w%-])([\w%-]{1,64})\]?\\{0,8}["']?(?:\s{0,8}[:=>]\s{0,8}|\r\n\r\n)/g;
 /** A list, an object or a string inside a string is not parsed, so the rest of the text goes with it. */
 const FIELD_VALUE = /"(?:[^"\\]|\\.)*"?|'[^']*'?|[[{\\].*|[\w.-]+(?=,\s*"|\s*\})|[^&<"\r\n]+/sy;
-const SELF_EVIDENT =
+export const SELF_EVIDENT =
   /(?<=\b(?:Basic|Bearer) )[\w+/=.~-]{8,}|\beyJ[\w.-]{16,}|(?<=:\/\/[^/:@\s]{0,64}:)[^/@\s]+(?=@)/g;
 const HEADER = /^([\w-]{1,64}):(.*)$/gm;
 const LONG_WORD = /[\w-]{8,}/g;

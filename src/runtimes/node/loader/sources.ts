@@ -4,6 +4,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
+import { noteInput } from '../../../input-files.ts';
 import { type Compiled, type CompileOptions, compileFile } from './compile.ts';
 import { type CompilerSettings, tsconfigOf } from './compiler-settings.ts';
 import { mappedPaths, readTsconfig, type Tsconfig } from './tsconfig.ts';
@@ -73,6 +74,7 @@ export class Sources {
   }
 
   compiled(file: string, options: CompileOptions): Compiled {
+    noteInput(file);
     // A hook passes most files on unchanged.
     if (options.text !== undefined && options.text !== this.#texts.get(file))
       return this.#outside(() => compileFile(file, options));
@@ -87,6 +89,7 @@ export class Sources {
   }
 
   text(file: string): string {
+    noteInput(file);
     if (!this.#texts.has(file))
       this.#texts.set(
         file,

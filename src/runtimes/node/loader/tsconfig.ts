@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { noteInput } from '../../../input-files.ts';
 
 export interface Tsconfig {
   readonly compilerOptions: Readonly<Record<string, unknown>>;
@@ -28,6 +29,7 @@ export function nearestFile(name: string, from: string): string | undefined {
 }
 
 export function readTsconfig(file: string, ancestors: readonly string[] = []): Tsconfig {
+  noteInput(file);
   const text = readFileSync(file, 'utf8').replace(COMMENT, '$1').replace(TRAILING_COMMA, '$1').trim();
   const { extends: bases = [], compilerOptions: own = {}, 'ts-node': tsNode } = JSON.parse(text || '{}');
   const directory = path.dirname(file);

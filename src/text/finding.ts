@@ -1,0 +1,124 @@
+/** An exported finding as Markdown for an issue, and as lines for the console. */
+import type { FileEdit, Finding, OmissionReason, Version } from '../views/finding.ts';
+import { timelineLines } from './explain/console.ts';
+import { grouped, labelled, plural } from './format.ts';
+import { fenced, inert } from './results/markdown-text.ts';
+
+/** An issue has a size limit. */
+const LISTED_MAX = 100;
+/** A longer table of libraries is folded. */
+const UNFOLDED_MAX = 8;
+
+const EDITS: Readonly<Record<FileEdit, string>> = {
+  credentials: 'credentials replaced',
+  paths: 'absolute paths replaced',
+  sources: 'without faultline and registry addresses',
+};
+const REASONS: Readonly<Record<OmissionReason, string>> = {
+  environment: 'an environment file, which may have credentials',
+  key: 'a key or other credentials',
+  data: 'binary or large data',
+  ignored: 'ignored by git',
+  outside: 'outside the project',
+  link: 'a link to a directory or out of the project',
+  results: "faultline's own output",
+};
+
+export function findingMarkdown(finding: Finding): string {
+  const { failure, cause, versions, variables } = finding;
+  const { conclusion = [], anomaly, advice = [] } = cause;
+  const programs = versions.filter(({ source }) => source === 'program').map(({ name }) => name);
+  const where =
+    finding.reproduces === null
+      ? `on the deployment "${inert(finding.on)}"`
+      : 'in its deterministic simulator';
+  const parts = [
+    `# ${inert(anomaly ?? `${failure.checker}: ${failure.type}`).replace(/^[a-z]+ /, capitalized)}`,
+    `faultline, a fault injection tool, found this failure ${where}. ` +
+      `Its checker "${inert(failure.checker)}" reports the anomaly "${inert(failure.type)}".`,
+    '## Conclusion',
+    ...[...conclusion, ...advice].map(sentence),
+    '## Steps',
+    sentence(cause.summary),
+    fenced(timelineLines(cause).join('\n'), 'text'),
+    bullets(cause.findings),
+    '## Versions',
+    ...versionTables(versions),
+    '## Reproduce',
+    'faultline is not in the npm registry: `npm ci && npm pack` in its repository builds its tarball. ' +
+      'Put the tarball into the directory of the attached files, and run these commands there.',
+    programs.length > 0 && `These programs must be installed: ${inert(programs.join(', '))}.`,
+    variables.length > 0 && `These environment variables need values: ${inert(variables.join(', '))}.`,
+    finding.needsMachines && 'Add the options for your own hosts or cluster to the last command.',
+    fenced([...finding.install, finding.reproduce].join('\n')),
+    `The last command prints INVALID and exits with 1 if the run fails. ${checkSentence(finding)} ` +
+      'Afterwards, `npx --no-install faultline explain latest` writes the report with every step.',
+    '## Files',
+    bullets(copiedLines(finding)),
+    finding.omitted.length > 0 && `Left out:\n\n${bullets(omittedLines(finding))}`,
+  ];
+  return `${parts.filter(Boolean).join('\n\n')}\n`;
+}
+
+export function exportedLines(finding: Finding): string[] {
+  return [
+    ...limited(copiedLines(finding)).map((line) => labelled('exported', line)),
+    ...limited(omittedLines(finding)).map((line) => labelled('left out', line)),
+    labelled('check', checkSentence(finding)),
+  ];
+}
+
+function capitalized(word: string): string {
+  return word[0]!.toUpperCase() + word.slice(1);
+}
+
+/** A conclusion has statements in backticks, which stay code. */
+function sentence(text: string): string {
+  return inert(text).replace(/\\`(.+?)\\`/g, '<code>$1</code>');
+}
+
+function checkSentence({ reproduces, isShrunk }: Finding): string {
+  if (reproduces === true) return 'A copy of these files reproduced the failure on the same machine.';
+  if (reproduces === false) return 'A copy of these files did NOT reproduce the failure on the same machine.';
+  const real = 'These files were not tested. A real run is not deterministic, and may need several attempts.';
+  return isShrunk ? real : `${real} The run is not shrunk.`;
+}
+
+function copiedLines({ copied }: Finding): string[] {
+  return copied.map(({ path, edits }) =>
+    edits.length === 0 ? path : `${path}: ${edits.map((edit) => EDITS[edit]).join('; ')}`,
+  );
+}
+
+function omittedLines({ omitted }: Finding): string[] {
+  return omitted.map(({ path, reason }) => `${path}: ${REASONS[reason]}`);
+}
+
+function limited(lines: readonly string[]): readonly string[] {
+  const more = lines.length - LISTED_MAX;
+  return more > 0 ? [...lines.slice(0, LISTED_MAX), `and ${grouped(more)} more`] : lines;
+}
+
+function bullets(lines: readonly string[]): string {
+  return limited(lines)
+    .map((line) => `- ${inert(line)}`)
+    .join('\n');
+}
+
+function versionTables(versions: readonly Version[]): string[] {
+  const libraries = versions.filter(({ source }) => ['npm', 'pip', 'gem'].includes(source));
+  if (libraries.length <= UNFOLDED_MAX) return [versionTable(versions)];
+  return [
+    versionTable(versions.filter((each) => !libraries.includes(each))),
+    `<details><summary>${plural(libraries.length, 'package')} that the run loaded</summary>`,
+    versionTable(libraries),
+    '</details>',
+  ];
+}
+
+function versionTable(versions: readonly Version[]): string {
+  const rows = versions.map(
+    ({ name, version, source }) => `| ${inert(name)} | ${inert(version)} | ${source} |`,
+  );
+  return ['| Name | Version | Kind |', '| --- | --- | --- |', ...rows].join('\n');
+}

@@ -1,0 +1,42 @@
+/** An exported finding: what its report and the console say about it. */
+import type { Failure } from '../core/reproduction.ts';
+import type { Cause } from './report.ts';
+
+export interface Version {
+  readonly name: string;
+  readonly version: string;
+  readonly source: 'runtime' | 'npm' | 'pip' | 'gem' | 'Debian' | 'conda' | 'image' | 'program';
+}
+
+export type FileEdit = 'credentials' | 'paths' | 'sources';
+
+export interface CopiedFile {
+  readonly path: string;
+  readonly edits: readonly FileEdit[];
+}
+
+export type OmissionReason = 'environment' | 'key' | 'data' | 'ignored' | 'outside' | 'link' | 'results';
+
+export interface OmittedFile {
+  /** Of a file outside the project, only the base name. */
+  readonly path: string;
+  readonly reason: OmissionReason;
+}
+
+export interface Finding {
+  readonly failure: Failure;
+  readonly cause: Cause;
+  readonly on: string;
+  readonly isShrunk: boolean;
+  readonly versions: readonly Version[];
+  readonly copied: readonly CopiedFile[];
+  readonly omitted: readonly OmittedFile[];
+  /** The environment variables whose values the reader must supply. */
+  readonly variables: readonly string[];
+  /** The run had hosts or a cluster, which the command omits. */
+  readonly needsMachines: boolean;
+  readonly install: readonly string[];
+  readonly reproduce: string;
+  /** Whether a copy of the files failed in the same way. Null for a real deployment, which is not started. */
+  readonly reproduces: boolean | null;
+}
