@@ -155,6 +155,25 @@ describe('clients', () => {
     expect([application.clientService?.name, clientRole]).toEqual(expected);
   });
 
+  it.each([
+    ['pods', { leader: 'true' }],
+    ['endpoints', undefined],
+  ])('connect to a Service for which the application changes %s', async (resource, selector) => {
+    const leader = (name) => ({ ...service(name, 'db'), spec: { selector, ports: [{ port: 5432 }] } });
+    const rules = [{ resources: [resource], verbs: ['patch'] }];
+    const role = {
+      apiVersion: 'rbac.authorization.k8s.io/v1',
+      kind: 'Role',
+      metadata: { name: 'elect' },
+      rules,
+    };
+    const objects = [api, db, role, leader('db'), service('front', 'api')];
+    const { application, clientRole } = await target(objects, `clientService: db\n${CLIENTS}`);
+    expect([application.clientService, clientRole]).toMatchObject([{ name: 'db', isDynamic: true }, 'db']);
+    expect((await target(objects, CLIENTS)).application.clientService.name).toBe('front');
+    await expect(target([db, leader('active')], 'clientService: active')).rejects.toThrow('selects no pod');
+  });
+
   it("use the container's port behind the Service, and must say where to connect", async () => {
     const fields = `${CLIENTS}\nstartTimeoutS: 5m\nwaitForSetup: true`;
     const { clients, settings } = await target([api, service('front', 'api')], fields);

@@ -200,13 +200,15 @@ function entranceOf(
   const roleOf = ({ owners }: ServiceEntry): string | undefined =>
     owners.find((each) => roles.includes(each));
   const usable = services.filter((each) => each.ports.length > 0 && roleOf(each) !== undefined);
-  const isInferred = wanted === undefined && usable.length === 1 && Object.keys(clients).length > 0;
-  const service = isInferred ? usable[0] : usable.find((each) => each.name === wanted);
+  const fixed = usable.filter(({ isDynamic }) => !isDynamic);
+  const isInferred = wanted === undefined && fixed.length === 1 && Object.keys(clients).length > 0;
+  const service = isInferred ? fixed[0] : usable.find((each) => each.name === wanted);
   if (service !== undefined) return { service, clientRole: roleOf(service)! };
   if (wanted === undefined) return {};
   if (roles.includes(wanted)) return { clientRole: wanted };
   const message = services.some((each) => each.name === wanted)
-    ? `clientService names the Service "${wanted}", which has no TCP port or selects no pod of the manifests`
+    ? `clientService names the Service "${wanted}", which has no TCP port or selects no pod of the manifests; ` +
+      'a Service whose pods are chosen at run time needs a cluster IP, and a Role that may change pods or endpoints'
     : unknownName('clientService', wanted, [...new Set([...usable.map((each) => each.name), ...roles])]);
   throw errorOf({ path: ['clientService'], message });
 }

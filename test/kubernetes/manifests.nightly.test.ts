@@ -14,6 +14,7 @@ import {
 
 const EXAMPLES = path.join(import.meta.dirname, '../../examples/kubernetes');
 const SHOP = path.join(import.meta.dirname, 'fixtures/shop');
+const CHART = path.join(import.meta.dirname, 'fixtures/chart');
 const TIMEOUT_MS = 600_000;
 const SECRET = 'hunter2-c0ffee-91';
 
@@ -174,6 +175,22 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
     const history = user.read('runs', 'latest', 'history.jsonl');
     expect(history).toMatch(/"repliesCut":\d+,"firstHit":{"node":"api-\d".*?"isFromClient":false/);
     expect(history).toMatch(/"error":.*\b500\b/);
+  });
+
+  it('installs a chart with hooks and a LimitRange, and follows its leader through a rollout', async () => {
+    const user = userOf(CHART, ['at: 2, fault: rollout, on: api, for: 1']);
+    await run(user, 'target.yaml --schedule faults.yaml --rate 10 -t 4 --no-report', 0);
+    // The program has no handler for SIGTERM, and ignores that signal as process 1.
+    expect(user.read('runs', 'latest', 'history.jsonl')).toMatch(/"killedAfterGrace":\["api-\d","api-\d"\]/);
+  });
+
+  it('notes that SIGTERM has ended a program that is not process 1', async () => {
+    const probe = { readinessProbe: { exec: { command: ['true'] }, periodSeconds: 1 } };
+    const user = userWith(deployment('app', podTemplate('exec sleep infinity', probe)));
+    user.write('faults.yaml', '- { at: 1, fault: pod-delete, for: 1 }');
+    expect(await run(user, 'app.yaml --schedule faults.yaml -t 3 --no-report', 0)).toContain(
+      'SIGTERM ended app,',
+    );
   });
 
   it('runs test commands after a Job, spares their pod, and collects assertions', async () => {

@@ -1,6 +1,6 @@
 /** The choice of the context, the permission check, the pod watch and `heal`, against a mock API server. */
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -15,7 +15,9 @@ import { PodWatch } from './pod-watch.ts';
 import { healContext } from './removal.ts';
 
 let requests = [];
-/** Returns the status and the body. */
+/** The credential plug-in appends one character to this file at each start. */
+let startsFile = '';
+/** Returns the status, the body and any headers. */
 let respond = () => [404, {}];
 
 beforeAll(async () => {
@@ -23,14 +25,14 @@ beforeAll(async () => {
     const body = JSON.parse((await text(request)) || 'null');
     const seen = { line: `${request.method} ${request.url}`, token: request.headers.authorization, body };
     requests.push(seen);
-    const [status, content] = respond(seen);
-    response.writeHead(status).end(typeof content === 'string' ? content : JSON.stringify(content));
+    const [status, content, headers] = respond(seen);
+    response.writeHead(status, headers).end(typeof content === 'string' ? content : JSON.stringify(content));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const config = (name, token) => ({
+  const config = (name, token, exec) => ({
     'current-context': name,
     contexts: [{ name, context: { cluster: name, user: name } }],
-    users: [{ name, user: { token } }],
+    users: [{ name, user: { token, exec } }],
     clusters: [
       {
         name,
@@ -42,9 +44,19 @@ beforeAll(async () => {
     ],
   });
   const directory = scratchDirectory('faultline-kubeconfig-');
-  const configs = [config('production', 'p'), config('test', 'first'), config('test', 'second')];
+  startsFile = join(directory, 'starts');
+  const args = ['-c', `printf x >>"$0"; echo '{"status":{"token":"fresh"}}'`, startsFile];
+  const configs = [
+    config('production', 'p'),
+    config('test', 'first'),
+    config('test', 'second'),
+    config('plug-in', undefined, { command: 'sh', args }),
+  ];
   for (const [i, each] of configs.entries()) writeFileSync(join(directory, `${i}`), JSON.stringify(each));
-  vi.stubEnv('KUBECONFIG', ['missing', '0', '1', '2'].map((name) => join(directory, name)).join(delimiter));
+  vi.stubEnv(
+    'KUBECONFIG',
+    ['missing', '0', '1', '2', '3'].map((name) => join(directory, name)).join(delimiter),
+  );
   return () => {
     vi.unstubAllEnvs();
     server.close();
@@ -66,6 +78,25 @@ describe('the context', () => {
     await expect(KubeApi.of('tset')).rejects.toThrow(/unknown context.*"test"/);
     expect(requests).toEqual([]);
   });
+});
+
+it('starts the credential plug-in once for concurrent requests', async () => {
+  respond = () => [200, {}];
+  const api = await KubeApi.of('plug-in');
+  await Promise.all([api.get('/a'), api.get('/b'), api.create('/c', {})]);
+  expect(requests.map(({ token }) => token)).toEqual(Array(3).fill('Bearer fresh'));
+  expect(readFileSync(startsFile, 'utf8')).toBe('x');
+});
+
+it.each([
+  [{ 'Retry-After': '0' }, 'created'],
+  [{ 'Retry-After': '3600' }, 'refused'],
+  [{}, 'refused'],
+])('a POST that gets 429 with the headers %j is %s', async (headers, outcome) => {
+  respond = () =>
+    requests.length === 1 ? [429, { message: 'refused' }, headers] : [201, { message: 'created' }];
+  const result = await (await KubeApi.of('test')).create('/pods', {}).catch((error) => error);
+  expect(result.message).toBe(outcome);
 });
 
 describe('the permission check', () => {

@@ -15,6 +15,8 @@ const RESPONSE_MS_MAX = 30_000;
 /** How often a read is tried, in case the API server restarts or sheds load. */
 const READ_ATTEMPTS = 3;
 const RETRY_MS = 500;
+/** How long a request is repeated while the API server sheds load. It is less than `RESPONSE_MS_MAX`. */
+const THROTTLED_MS_MAX = 20_000;
 
 export const STATUS = {
   unauthorized: 401,
@@ -76,6 +78,7 @@ export class KubeApi {
   readonly #server: string;
   /** How far the API server's clock is ahead of ours, by its latest response. */
   #clockOffsetMs = 0;
+  #authenticating: Promise<https.RequestOptions> | undefined;
 
   private constructor(context: string, client: Client) {
     this.context = context;
@@ -162,15 +165,49 @@ export class KubeApi {
     }
   }
 
-  async #send({ method, path, body, signal }: Request): Promise<http.IncomingMessage> {
+  /** A request that gets 429 has had no effect, so one of any method can be repeated. */
+  async #send(request: Request): Promise<http.IncomingMessage> {
+    const endMs = performance.now() + THROTTLED_MS_MAX;
+    for (;;) {
+      const response = await this.#sendOnce(request);
+      const { statusCode = 0, headers } = response;
+      if (statusCode >= 200 && statusCode < 300) return response;
+      const rejection = rejectionIn(await text(response).catch(() => ''), statusCode);
+      // A disruption budget also refuses with 429, but without this header.
+      const waitMs = Math.max(RETRY_MS, 1000 * Number(headers['retry-after'] ?? Infinity));
+      const isRepeated = statusCode === STATUS.tooMany && performance.now() + waitMs < endMs;
+      if (!isRepeated) throw new ApiError(statusCode, rejection);
+      await sleep(waitMs, undefined, { signal: request.signal }).catch((error: unknown) => {
+        throw this.#unreachable(error);
+      });
+    }
+  }
+
+  /** Concurrent requests share one result, because the client would start a credential plug-in for each. */
+  #credentials(): Promise<https.RequestOptions> {
+    const options: https.RequestOptions = {};
+    this.#authenticating ??= this.#client.config
+      .applyToHTTPSOptions(options)
+      .then(() => options)
+      .finally(() => {
+        this.#authenticating = undefined;
+      });
+    return this.#authenticating;
+  }
+
+  async #sendOnce({ method, path, body, signal }: Request): Promise<http.IncomingMessage> {
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     const content = body === undefined ? '' : JSON.stringify(body);
-    const headers = { 'Content-Type': type, 'Content-Length': Buffer.byteLength(content) };
-    const options: https.RequestOptions = { method, headers, ...(signal && { signal }) };
-    await this.#client.config.applyToHTTPSOptions(options).catch((error: unknown) => {
+    const credentials = await this.#credentials().catch((error: unknown) => {
       const message = `the credentials of the context "${this.context}" cannot be used: ${messageOf(error)}`;
       throw new BadInputError('bad-kubeconfig', message, error);
     });
+    const headers = {
+      ...credentials.headers,
+      'Content-Type': type,
+      'Content-Length': Buffer.byteLength(content),
+    };
+    const options: https.RequestOptions = { ...credentials, method, headers, signal };
     const transport = this.#server.startsWith('https:') ? https : http;
     const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
       transport.request(`${this.#server}${path}`, options, resolve).on('error', reject).end(content);
@@ -178,9 +215,7 @@ export class KubeApi {
       throw this.#unreachable(error);
     });
     this.#clockOffsetMs = Date.parse(response.headers.date ?? '') - Date.now() || 0;
-    const { statusCode = 0 } = response;
-    if (statusCode >= 200 && statusCode < 300) return response;
-    throw new ApiError(statusCode, rejectionIn(await text(response).catch(() => ''), statusCode));
+    return response;
   }
 
   #unreachable(error: unknown): FaultlineError {

@@ -11,7 +11,7 @@ import type { RunNamespace } from '../namespace.ts';
 import type { KubeObject, Pod } from '../objects.ts';
 import { AGENT_CONTAINER, ownPod } from '../own-pods.ts';
 import { RELAY_POD } from '../relay.ts';
-import { fenceSidecar } from '../sidecars/injection.ts';
+import { fenceSidecar, type SidecarSettings } from '../sidecars/injection.ts';
 import { AddressOwners } from './address-owners.ts';
 import { mayCreatePods, PROBE_POD, startWebhook } from './webhook.ts';
 
@@ -62,12 +62,12 @@ export class Fence {
   async prepare(
     objects: readonly KubeObject[],
     clusterIps: Iterable<string>,
-    imagePullSecrets: readonly object[],
+    settings: SidecarSettings,
   ): Promise<void> {
     if (!this.isPossible) return;
     await this.#owners.prepare(clusterIps);
     if (mayCreatePods(objects))
-      await startWebhook(this.#namespace, this.#spec, imagePullSecrets).catch((error: unknown) => {
+      await startWebhook(this.#namespace, this.#spec, settings).catch((error: unknown) => {
         this.egress.reportGap('any pods that the application creates', messageOf(error));
       });
     this.#namespace.pods.onChange((pod) => {

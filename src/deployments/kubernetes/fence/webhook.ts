@@ -9,13 +9,14 @@ import { AgentClient } from '../../linux/agent-client.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import { poll } from '../../server/readiness.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
+import { grantsWrite } from '../manifests/grants.ts';
 import type { RunNamespace } from '../namespace.ts';
 import type { Container, KubeObject, Pod } from '../objects.ts';
 import { AGENT_CONTAINER, idleContainer, ownPod, startInPod } from '../own-pods.ts';
 import { checkPermissions, type Permission } from '../permissions.ts';
 import { RELAY_POD, relayPod } from '../relay.ts';
 import { NAMESPACES } from '../removal.ts';
-import { fenceSidecar } from '../sidecars/injection.ts';
+import { fenceSidecar, type SidecarSettings } from '../sidecars/injection.ts';
 
 /** The name of pods that are submitted only as a dry run. */
 export const PROBE_POD = 'faultline-probe';
@@ -27,8 +28,7 @@ const GROUP = 'admissionregistration.k8s.io';
 const RESOURCE = 'mutatingwebhookconfigurations';
 const CONFIGURATIONS = `/apis/${GROUP}/v1/${RESOURCE}`;
 const START_TIMEOUT_S = 30;
-const POD_RESOURCE =
-  /^(\*|pods|deployments|(replica|stateful|daemon)sets|(cron)?jobs|replicationcontrollers)$/;
+const POD_RESOURCE = /^(pods|deployments|(replica|stateful|daemon)sets|(cron)?jobs|replicationcontrollers)$/;
 /** In CEL. The pods of the manifests already have the agent, so they do not depend on the webhook. */
 const CONDITIONS = {
   'lacks-agent': `!has(object.spec.initContainers) || object.spec.initContainers.all(c, c.name != '${AGENT_CONTAINER}')`,
@@ -53,29 +53,15 @@ export interface WebhookCalls {
   listen(setup: WebhookSetup): string;
 }
 
-interface RoleFields {
-  readonly rules?: readonly { readonly verbs?: readonly string[]; readonly resources?: readonly string[] }[];
-  readonly roleRef?: { readonly kind: string; readonly name: string };
-}
-
-/** The manifests do not show the rules of a ClusterRole. Of the built-in ones, `view` only reads. */
 export function mayCreatePods(objects: readonly KubeObject[]): boolean {
-  return (objects as readonly RoleFields[]).some(
-    ({ rules, roleRef }) =>
-      (roleRef?.kind === 'ClusterRole' && roleRef.name !== 'view') ||
-      rules?.some(
-        ({ verbs, resources }) =>
-          verbs?.some((verb) => verb === 'create' || verb === '*') &&
-          resources?.some((each) => POD_RESOURCE.test(each)),
-      ),
-  );
+  return grantsWrite(objects, /^create$/, POD_RESOURCE);
 }
 
 /** Resolves once a new pod gets the agent. The server runs in the relay's pod until the run ends. */
 export async function startWebhook(
   namespace: RunNamespace,
   spec: BackendSpec,
-  imagePullSecrets: readonly object[],
+  { imagePullSecrets, sidecarResources }: SidecarSettings,
 ): Promise<void> {
   const { api, name, signal } = namespace;
   await checkPermissions(api, '', WEBHOOK_PERMISSIONS);
@@ -88,7 +74,8 @@ export async function startWebhook(
     },
   );
   signal.addEventListener('abort', () => void server.close());
-  const setup = { host: `${SERVICE}.${name}.svc`, port: PORT, sidecar: fenceSidecar(spec), imagePullSecrets };
+  const sidecar = { ...fenceSidecar(spec), resources: sidecarResources };
+  const setup = { host: `${SERVICE}.${name}.svc`, port: PORT, sidecar, imagePullSecrets };
   const certificate = await server.call('listen', setup);
   await namespace.create({
     apiVersion: 'v1',

@@ -4,6 +4,7 @@ import type { NodeId } from '../../../core/node.ts';
 import type { LoadedTarget } from '../../../target/kinds.ts';
 import type { KubeObject } from '../objects.ts';
 import type { Credentials } from './credentials.ts';
+import type { InstallHooks } from './helm-hooks.ts';
 
 /** An object that keeps pods running. Its name is the role of its nodes. */
 export interface PodOwner {
@@ -27,6 +28,11 @@ export interface ServiceEntry {
   readonly isHeadless: boolean;
   /** The names of the owners whose pods it selects. */
   readonly owners: readonly string[];
+  /**
+   * Set if the application chooses the endpoints while it runs, as for a Service that follows the leader.
+   * `owners` then has the likely ones.
+   */
+  readonly isDynamic?: true;
   /** The Service's TCP ports. */
   readonly ports: readonly ServicePort[];
 }
@@ -48,6 +54,7 @@ export interface Application {
   readonly owners: readonly PodOwner[];
   /** The names of the Jobs, which must complete during startup. */
   readonly jobs: readonly string[];
+  readonly hooks: InstallHooks;
   readonly services: readonly ServiceEntry[];
   /** The Service through which clients connect. Without one, each client connects to its node's pod. */
   readonly clientService: ServiceEntry | undefined;

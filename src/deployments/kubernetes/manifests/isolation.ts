@@ -4,6 +4,7 @@ import type { Application, ClusterFacts } from './application.ts';
 import { constantPartsOf, credentialsOf } from './credentials.ts';
 import { type Exceptions, Findings } from './findings.ts';
 import { FormerNamespace } from './former-namespace.ts';
+import { installHooks } from './helm-hooks.ts';
 import { confineToNamespace } from './host-access.ts';
 import type { Manifest } from './manifest.ts';
 import { isolateMetadata } from './metadata.ts';
@@ -55,6 +56,7 @@ function isolateIn(
   );
   const labels = definition?.object.metadata.labels ?? {};
   movePolicies(created, { from: former.name, to: namespace, labels }, findings);
+  const hooks = installHooks(created);
   isolateMetadata(created, findings);
   confineToNamespace(created, findings);
   const topology = topologyOf(created, findings);
@@ -69,6 +71,7 @@ function isolateIn(
   return {
     ...topology,
     objects,
+    hooks,
     credentials,
     shared: exceptions.share ?? [],
     sharedDestinations: findings.destinations,

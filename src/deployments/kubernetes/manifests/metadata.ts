@@ -54,6 +54,10 @@ export function isolateMetadata(manifests: readonly Manifest[], findings: Findin
     for (const { metadata } of [object, object.spec.template])
       removeFields(metadata?.labels ?? {}, JOB_LABELS);
   }
+  // The start needs the outcome and the log of each Job, which would be deleted with it.
+  for (const job of ofKind(manifests, 'Job'))
+    for (const field of removeFields(job.object.spec, ['ttlSecondsAfterFinished']))
+      findings.note(`created without ${field}`, titleOf(job));
   // An exported token would give the run's pods the identity of the real application.
   for (const secret of ofKind(manifests, 'Secret'))
     if (secret.object.type === 'kubernetes.io/service-account-token')

@@ -3,6 +3,7 @@ import { SCENARIO_RANGES } from '../../../core/limits.ts';
 import { AGENT_CONTAINER } from '../own-pods.ts';
 import type { PodOwner, ServiceEntry } from './application.ts';
 import type { Findings } from './findings.ts';
+import { grantsWrite } from './grants.ts';
 import { containersOf, type Manifest, ofKind, type Part, podsOf, titleOf, valueAt } from './manifest.ts';
 import type { PodShape, ResourceOf } from './shapes.ts';
 
@@ -27,12 +28,14 @@ export function topologyOf(manifests: readonly Manifest[], findings: Findings): 
         container,
         `has a container named "${AGENT_CONTAINER}", as faultline's agent is; rename it`,
       );
-  const services = ofKind(manifests, 'Service').map(({ object }) => serviceOf(object, pods));
+  const services = ofKind(manifests, 'Service').map(({ object }) => serviceOf(object, pods, manifests));
   const ports = pods.map((pod) => {
     const selecting = services.filter((service) => service.owners.includes(nameOf(pod)));
-    const targets = selecting.flatMap((service) => service.ports.map(({ targetPort }) => targetPort));
+    const targets = (entries: readonly ServiceEntry[]): number[] =>
+      entries.flatMap((service) => service.ports.map(({ targetPort }) => targetPort));
     const declared = portsOf(pod).map(({ containerPort }) => containerPort);
-    return [nameOf(pod), [...new Set([...targets, ...declared])]];
+    const certain = [...targets(selecting.filter(({ isDynamic }) => !isDynamic)), ...declared];
+    return [nameOf(pod), [...new Set(certain.length > 0 ? certain : targets(selecting))]];
   });
   const jobs = ofKind(manifests, 'Job').flatMap(({ object }) =>
     object.spec.suspend ? [] : object.metadata.name,
@@ -85,11 +88,23 @@ function portsOf(pod: Part<PodShape>): { name?: string | undefined; containerPor
     .filter(isTcp);
 }
 
-function serviceOf({ metadata, spec }: ResourceOf<'Service'>, pods: readonly Part<PodShape>[]): ServiceEntry {
+function serviceOf(
+  service: ResourceOf<'Service'>,
+  pods: readonly Part<PodShape>[],
+  manifests: readonly Manifest[],
+): ServiceEntry {
+  const { metadata, spec } = service;
   const selector = Object.entries(spec.selector ?? {});
-  const selected = pods.filter(
+  const labelled = pods.filter(
     (pod) => selector.length > 0 && selector.every(([key, value]) => mayHaveLabel(pod, key, value)),
   );
+  const isHeadless = (spec.clusterIP ?? spec.clusterIPs?.[0]) === 'None';
+  const hasClusterIp = !isHeadless && spec.type !== 'ExternalName';
+  const roles = ofKind(manifests, 'Role', 'RoleBinding').map(({ object }) => object);
+  const written = selector.length > 0 ? /^pods$/ : /^(endpoints|endpointslices)$/;
+  const isDynamic =
+    hasClusterIp && labelled.length === 0 && grantsWrite(roles, /^(create|patch|update)$/, written);
+  const selected = isDynamic ? likelyEndpoints(service, pods) : labelled;
   const named = selected.flatMap(portsOf);
   const ports = (spec.ports ?? []).filter(isTcp).flatMap(({ port, targetPort: given }) => {
     const target = given || port;
@@ -97,8 +112,30 @@ function serviceOf({ metadata, spec }: ResourceOf<'Service'>, pods: readonly Par
       typeof target === 'number' ? target : named.find(({ name }) => name === target)?.containerPort;
     return targetPort === undefined ? [] : { port, targetPort };
   });
-  const isHeadless = (spec.clusterIP ?? spec.clusterIPs?.[0]) === 'None';
-  return { name: metadata.name, isHeadless, owners: selected.map(nameOf), ports };
+  return {
+    name: metadata.name,
+    isHeadless,
+    owners: selected.map(nameOf),
+    ports,
+    ...(isDynamic && { isDynamic }),
+  };
+}
+
+/** The pods that have the most of the Service's labels and target ports. */
+function likelyEndpoints(
+  { metadata, spec }: ResourceOf<'Service'>,
+  pods: readonly Part<PodShape>[],
+): Part<PodShape>[] {
+  const labels = Object.entries({ ...metadata.labels, ...spec.selector });
+  const targets = (spec.ports ?? []).map(({ port, targetPort }) => targetPort || port);
+  const scores = pods.map(
+    (pod) =>
+      labels.filter(([key, value]) => mayHaveLabel(pod, key, value)).length +
+      portsOf(pod).filter(
+        ({ name = '', containerPort }) => targets.includes(name) || targets.includes(containerPort),
+      ).length,
+  );
+  return pods.filter((_, i) => scores[i] === Math.max(...scores));
 }
 
 /** A StatefulSet adds two labels that tell its pods apart. */

@@ -25,6 +25,7 @@ import { checkVolumes } from '../manifests/check-volumes.ts';
 import { RunNamespace } from '../namespace.ts';
 import { jobOf, type KubeObject, type ObjectList, type PodSpec } from '../objects.ts';
 import { NAMESPACES } from '../removal.ts';
+import { sharesProcesses } from '../sidecars/injection.ts';
 import type { PodAgents } from '../sidecars/pod-agents.ts';
 import { SidecarAgents } from '../sidecars/sidecar-agents.ts';
 import { ClientAccess } from './client-access.ts';
@@ -35,7 +36,7 @@ import { ClusterMonitor } from './monitor.ts';
 import { manifestsPermissions } from './permissions.ts';
 import { PodLogs } from './pod-logs.ts';
 import { PodNode } from './pod-node.ts';
-import { declaredPortsOf, hasReadinessProbe } from './pod-state.ts';
+import { declaredPortsOf, hasDiedOfSigterm, hasReadinessProbe } from './pod-state.ts';
 import { PodRemovals } from './removals.ts';
 import { Rollouts } from './rollouts.ts';
 import { PodSlots } from './slots.ts';
@@ -43,6 +44,9 @@ import { podStartup } from './startup.ts';
 import { templateOf } from './templates.ts';
 
 const NOT_LISTENING = { isListening: false, status: null } as const;
+const NOT_PROCESS_1 =
+  'whose program is not process 1 in this run. As process 1, a program without a handler ignores that ' +
+  'signal. It is process 1 in a run with clients and no nemeses but pod-delete, pod-evict and rollout';
 
 export class ManifestsBackend implements NodeBackend {
   readonly nodes = new Map<NodeId, PodNode>();
@@ -54,6 +58,7 @@ export class ManifestsBackend implements NodeBackend {
   readonly #objects: readonly KubeObject[];
   readonly #namespace: RunNamespace;
   readonly #fence: Fence;
+  readonly #installation: Installation;
   readonly #slots: PodSlots;
   readonly #agents: PodAgents;
   readonly #clients: ClientAccess;
@@ -80,6 +85,11 @@ export class ManifestsBackend implements NodeBackend {
     for (const note of isolated.notes) spec.onNote?.(note);
     this.#objects = isolated.objectsIn(namespace.name);
     this.#fence = fence;
+    this.#installation = new Installation(namespace, spec, {
+      objects: this.#objects,
+      hooks: application.hooks,
+      isFenced: fence.isPossible,
+    });
     this.#namespace = namespace;
     this.#slots = slots;
     this.#ending = ending;
@@ -93,7 +103,8 @@ export class ManifestsBackend implements NodeBackend {
     this.#logs = new PodLogs(namespace, events.onLog);
     const exits = new ContainerExits({ namespace, activity });
     const stateOf = (id: NodeId) => this.nodes.get(id)!.view.state;
-    const { balancer } = this.#clients;
+    // A Service that follows the leader has no other pod to take over at once, so it may drop requests.
+    const balancer = this.#clients.balancer?.isDynamic ? undefined : this.#clients.balancer;
     const parts = { namespace, slots, endings: new PodEndings(slots), balancer, stateOf, signal };
     const removals = new PodRemovals(parts);
     const rollouts = new Rollouts({
@@ -108,6 +119,7 @@ export class ManifestsBackend implements NodeBackend {
       agentImage: spec.kubernetes!.agentImage!,
       startTimeoutS: spec.startTimeoutS,
       isExpected: (node, pod) => removals.hasRequested(pod) || rollouts.replaces(node, pod),
+      isDeferred: (node) => !this.#installation.hasCreated(slots.ownerOf(node)),
       onNote: (text) => spec.onNote?.(text),
     });
     this.faults = { ...this.#agents.faults, pods: podFaults(removals, rollouts, periods) };
@@ -205,9 +217,13 @@ export class ManifestsBackend implements NodeBackend {
   }
 
   #followPods(): void {
+    let isNoted = false;
     this.#slots.onChange((id, pod, isDeleted) => {
       this.#logs.update(id, pod, isDeleted);
       this.nodes.get(id)!.onChange(pod, isDeleted);
+      if (isNoted || !hasDiedOfSigterm(pod) || this.#ending.signal.aborted) return;
+      isNoted = sharesProcesses(this.#spec) && !this.#podSpecOf(id).shareProcessNamespace;
+      if (isNoted) this.#spec.onNote?.(`SIGTERM ended ${id}, ${NOT_PROCESS_1}`);
     });
     this.#namespace.pods.onChange((pod, isDeleted) => {
       const job = jobOf(pod);
@@ -228,16 +244,16 @@ export class ManifestsBackend implements NodeBackend {
 
   async #install(): Promise<void> {
     const [spec, namespace, objects] = [this.#spec, this.#namespace, this.#objects];
-    const installation = new Installation(namespace, spec, objects, this.#fence.isPossible);
+    const installation = this.#installation;
     spec.onPhase?.('creating the objects');
     for (const note of await checkVolumes(namespace.api, this.#application)) spec.onNote?.(note);
     const clusterIps = await installation.configure();
     await installation.checkPods();
     spec.onPhase?.("starting the clients' relay");
     await this.#clients.connect(clusterIps, installation.imagePullSecrets);
-    await this.#fence.prepare(objects, clusterIps.values(), installation.imagePullSecrets);
+    await this.#fence.prepare(objects, clusterIps.values(), installation);
     this.#startup.showProgress();
-    await installation.createWorkloads();
+    await installation.createWorkloads(this.#application.jobs);
     void this.#monitor.watch(this.#ending.signal);
   }
 
@@ -249,6 +265,7 @@ export class ManifestsBackend implements NodeBackend {
       signal,
       namespace: this.#namespace,
       slots: this.#slots,
+      installation: this.#installation,
       logs: this.#logs,
       monitor: this.#monitor,
       jobs: this.#application.jobs,

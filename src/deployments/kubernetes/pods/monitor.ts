@@ -42,6 +42,8 @@ export interface MonitorOptions {
   readonly startTimeoutS: number | undefined;
   /** Whether a fault accounts for the deletion of the pod. */
   isExpected(node: NodeId, pod: Pod): boolean;
+  /** Whether the node's controller is yet to be created, after a hook. */
+  isDeferred?(node: NodeId): boolean;
   onNote(text: string): void;
   onFailure(error: unknown): void;
 }
@@ -162,7 +164,7 @@ export class ClusterMonitor {
     const { kind, name, nodes } = slots.ownerOf(node);
     const pods = nodes.flatMap((each) => slots.podsOf(each));
     const isBlocked = kind === 'StatefulSet' ? !pods.every(isReady) : pods.some(isTerminating);
-    if (slots.podsOf(node).length > 0 || isBlocked) return;
+    if (slots.podsOf(node).length > 0 || isBlocked || this.#options.isDeferred?.(node)) return;
     const failure = creationFailureOf(this.#events, [name]);
     if (failure !== undefined && this.#hasLasted(`failure ${node}`, startTimeoutS)) throw failure;
     const limitS = Math.max(startTimeoutS, 3 * RETRY_S);

@@ -11,6 +11,7 @@ import {
 import { AGENT_CONTAINER } from '../own-pods.ts';
 
 const DEFAULT_GRACE_S = 30;
+const SIGTERM_EXIT = 143;
 
 export type Termination = NonNullable<ContainerState['terminated']>;
 
@@ -65,6 +66,13 @@ export function graceSOf({ metadata, spec }: Pod): number {
 /** The latest exit of a container, if it has had one. */
 export function lastExitOf({ state, lastState }: ContainerStatus): Termination | undefined {
   return state?.terminated ?? lastState?.terminated;
+}
+
+export function hasDiedOfSigterm(pod: Pod): boolean {
+  return (
+    isTerminating(pod) &&
+    lastingStatusesOf(pod).some(({ state }) => state?.terminated?.exitCode === SIGTERM_EXIT)
+  );
 }
 
 export function exitText({ exitCode, reason, message }: Termination): string {

@@ -1,12 +1,13 @@
 /**
- * What the start of manifests waits for: completed Jobs, and a ready pod for every node. Manifests have no
- * start order, so a container may exit until those that it needs are ready, and only the timeout ends that.
+ * What the start of manifests waits for: completed Jobs, and a ready pod for every node. Only Helm's hooks
+ * have an order, so a container may exit until those that it needs are ready. Only the timeout ends that.
  */
 import { FaultlineError } from '../../../core/errors.ts';
 import type { StartupDriver } from '../../project/startup.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import type { RunNamespace } from '../namespace.ts';
 import { type Condition, jobOf } from '../objects.ts';
+import type { Installation } from './install.ts';
 import { type ClusterMonitor, creationFailureOf } from './monitor.ts';
 import type { PodLogs } from './pod-logs.ts';
 import type { PodNode } from './pod-node.ts';
@@ -23,6 +24,7 @@ interface Startup extends Pick<StartupDriver, 'onReady'> {
   readonly nodes: readonly PodNode[];
   readonly slots: PodSlots;
   readonly jobs: readonly string[];
+  readonly installation: Installation;
   readonly logs: PodLogs;
   readonly monitor: ClusterMonitor;
   showProgress(awaited: readonly string[]): void;
@@ -31,8 +33,10 @@ interface Startup extends Pick<StartupDriver, 'onReady'> {
 
 /** The driver throws a `FaultlineError` that names the pod and quotes its log, or the signal's reason. */
 export function podStartup(startup: Startup): StartupDriver {
-  const { namespace, nodes, slots, monitor, signal, onReady } = startup;
-  let { jobs } = startup;
+  const { namespace, nodes, slots, installation, monitor, signal, onReady } = startup;
+  let unfinished = startup.jobs;
+  const createdJobs = (): string[] =>
+    unfinished.filter((name) => installation.hasCreated({ kind: 'Job', name }));
   let unreadyMs = performance.now();
   return {
     nodes,
@@ -46,8 +50,14 @@ export function podStartup(startup: Startup): StartupDriver {
     isStable: () => performance.now() - unreadyMs >= STABLE_MS,
     async pending() {
       signal.throwIfAborted();
-      jobs = await stillRunning(jobs, startup);
-      const unready = nodes.filter(({ isReady }) => !isReady);
+      const completed = await completedAmong(createdJobs(), startup);
+      unfinished = unfinished.filter((job) => !completed.includes(job));
+      await installation.createWorkloads(unfinished);
+      // Whatever has not been created yet is waiting for one of these Jobs.
+      const jobs = createdJobs();
+      const unready = nodes.filter(
+        ({ id, isReady }) => !isReady && installation.hasCreated(slots.ownerOf(id)),
+      );
       const awaited = [...unready.map(({ id }) => id), ...jobs];
       if (awaited.length === 0) return undefined;
       startup.showProgress(awaited);
@@ -59,16 +69,16 @@ export function podStartup(startup: Startup): StartupDriver {
     },
     async checkAtTimeout() {
       await monitor.checkAtTimeout();
-      const podless = jobs.filter((job) => !namespace.pods.all.some((pod) => jobOf(pod) === job));
+      const podless = createdJobs().filter((job) => !namespace.pods.all.some((pod) => jobOf(pod) === job));
       const failure = creationFailureOf(await namespace.events(), podless);
       if (failure !== undefined) throw failure;
     },
   };
 }
 
-async function stillRunning(jobs: readonly string[], startup: Startup): Promise<string[]> {
+async function completedAmong(jobs: readonly string[], startup: Startup): Promise<string[]> {
   const { namespace } = startup;
-  const running: string[] = [];
+  const completed: string[] = [];
   for (const job of jobs) {
     const { status } = await namespace.api.get<{ status?: { conditions?: Condition[] } }>(
       namespace.path('Job', job),
@@ -77,9 +87,9 @@ async function stillRunning(jobs: readonly string[], startup: Startup): Promise<
     const failure = holding.find(({ type }) => type === 'Failed');
     if (failure !== undefined)
       throw new FaultlineError('node-died', await jobText(job, `has failed: ${failure.message}`, startup));
-    if (!holding.some(({ type }) => type === 'Complete')) running.push(job);
+    if (holding.some(({ type }) => type === 'Complete')) completed.push(job);
   }
-  return running;
+  return completed;
 }
 
 async function jobText(job: string, what: string, { namespace, logs }: Startup): Promise<string> {

@@ -31,3 +31,10 @@ it.each([
 ])('a pod is rejected if %s', (message, spec) => {
   expect(() => withSidecar({ spec }, specWith())).toThrow(message);
 });
+
+it('a program stays process 1 unless the agent must see its processes', () => {
+  const isShared = (spec) => withSidecar(template, spec).spec.shareProcessNamespace === true;
+  expect(isShared(specWith('pod.rollout', 'pod.delete'))).toBe(false);
+  expect(isShared(specWith('pod.rollout', 'process.kill'))).toBe(true);
+  expect(isShared({ ...specWith('pod.rollout'), workload: 'test-commands' })).toBe(true);
+});

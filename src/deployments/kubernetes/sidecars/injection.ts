@@ -10,6 +10,7 @@ import { STOP_FAULTS } from '../../project/quiet-periods.ts';
 import { MAIN_OUTPUT } from '../../project/sidecar/assertion-output.ts';
 import type { Container, PodSpec, PodTemplate } from '../objects.ts';
 import { AGENT_CONTAINER, idleContainer } from '../own-pods.ts';
+import { POD_CAPABILITIES } from '../pods/permissions.ts';
 import { OUTPUT_DIRECTORY, READY_FILE, SHARED_DIRECTORY, STOP_SIGNAL } from './protocol.ts';
 
 const VOLUME = 'faultline-shared';
@@ -18,8 +19,22 @@ const ENVIRONMENT: Readonly<Record<string, string>> = {
   ...assertionEnvironment(OUTPUT_DIRECTORY, MAIN_OUTPUT),
   ANTITHESIS_STOP_FAULTS: `${OUTPUT_DIRECTORY}/${STOP_FAULTS}`,
 };
-/** The explicit limit keeps the default of a LimitRange from starving the agent. */
-const RESOURCES = { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } };
+/**
+ * The sidecar gets the first of these that the cluster admits. An explicit limit keeps the default of a
+ * LimitRange from starving the agent, but only the defaults are certain to be within that range.
+ */
+export const RESOURCE_CHOICES: readonly object[] = [
+  { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } },
+  { requests: { memory: '64Mi' }, limits: { memory: '256Mi' } },
+  { limits: { memory: '256Mi' } },
+  {},
+];
+
+/** What a sidecar needs in order to run in the namespace. */
+export interface SidecarSettings {
+  readonly imagePullSecrets: readonly object[];
+  readonly sidecarResources: object;
+}
 
 /** The agent dies with the main process, which therefore waits until the agent has sent its last report. */
 const ON_TERM =
@@ -54,6 +69,14 @@ export function findsCommands({ workload, needs }: Pick<BackendSpec, 'workload' 
   return workload === TEST_COMMANDS || filtersPackets(needs);
 }
 
+/**
+ * Whether the agent must see the processes of the pod's own containers. Faults of whole pods do not need that,
+ * and their outcome depends on the program being process 1, which ignores a SIGTERM that it does not handle.
+ */
+export function sharesProcesses(spec: Pick<BackendSpec, 'workload' | 'needs'>): boolean {
+  return findsCommands(spec) || spec.needs.some((need) => !POD_CAPABILITIES.includes(need));
+}
+
 /** For the pods of nodes. Throws `BadInputError` if the pod uses one of the sidecar's names. */
 export function withSidecar(template: PodTemplate, spec: BackendSpec, isFenced = false): PodTemplate {
   const capabilities = [
@@ -61,11 +84,14 @@ export function withSidecar(template: PodTemplate, spec: BackendSpec, isFenced =
     ...(findsCommands(spec) ? COMMAND_CAPABILITIES : []),
     ...(isFenced || filtersPackets(spec.needs) ? NETWORK_CAPABILITIES : []),
   ];
-  // Process 1 cannot be killed or stopped from inside its own namespace.
-  return {
-    ...template,
-    spec: { ...injected(template.spec, spec, capabilities), shareProcessNamespace: true },
-  };
+  const pod = injected(template.spec, spec, capabilities);
+  return { ...template, spec: sharesProcesses(spec) ? { ...pod, shareProcessNamespace: true } : pod };
+}
+
+/** The template must have the sidecar. */
+export function withSidecarResources(template: PodTemplate, resources: object): PodTemplate {
+  const [sidecar, ...others] = template.spec.initContainers!;
+  return { ...template, spec: { ...template.spec, initContainers: [{ ...sidecar!, resources }, ...others] } };
 }
 
 /** For the pods of Jobs, whose sidecar injects no faults. It ends when their containers do. */
@@ -90,7 +116,6 @@ function sidecarContainer(spec: BackendSpec, capabilities: readonly string[]): C
     command: MAIN,
     restartPolicy: 'Always',
     startupProbe: STARTUP_PROBE,
-    resources: RESOURCES,
   };
 }
 
