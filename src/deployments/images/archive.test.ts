@@ -4,9 +4,9 @@ import path from 'node:path';
 import * as zlib from 'node:zlib';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { BadInputError } from '../../core/errors.ts';
-import { importArchive, normalizedReference } from './archive.ts';
+import { findImage, importArchive, normalizedReference } from './archive.ts';
 import { listImages } from './eviction.ts';
-import { explainedStoreError, namesIn } from './layout.ts';
+import { DIGEST, explainedStoreError, namesIn } from './layout.ts';
 import { HOST_ARCHITECTURE, HOST_PLATFORM } from './platform.ts';
 import { closeImages, storedImage } from './store.ts';
 import {
@@ -86,12 +86,25 @@ test.each<[string, () => Promise<string>]>([
   ],
 ])('%s gives the image, with the digest of its config as its id', async (_, write) => {
   const images = await importArchive(await write());
-  expect([...images.keys()]).toEqual([KEY]);
+  expect([...images.keys()].filter((key) => !DIGEST.test(key))).toEqual([KEY]);
   const image = images.get(KEY)!;
   expect(image).toMatchObject({ id: digestOf((await partsOf(APP)).config), config: APP.config });
   expect([image.names('/'), image.entry('/etc/base')]).toMatchObject([['app', 'etc'], { size: 4000 }]);
   expect(storedImage(image.id)).toBe(image);
   expect(namesIn('staging')).toEqual([]);
+});
+
+test.each([[['app:1']], [null]])('an image with the tags %j is found by its digests', async (RepoTags) => {
+  const layout = new OciLayout();
+  const manifest = await layout.manifest(APP);
+  const index = layout.index([{ digest: digestOf('not pulled') }, manifest]);
+  const members = layout.members({ 1: index });
+  const [Config, ...Layers] = members.slice(0, 3).map(({ name }) => name);
+  const content = JSON.stringify([{ Config, RepoTags, Layers }]);
+  const images = await importArchive(await archiveOf([...members, { name: 'manifest.json', content }]));
+  for (const { digest } of [index, manifest])
+    expect(findImage(images, `app:1@${digest}`)?.config).toEqual(APP.config);
+  expect(findImage(images, `app:1@${digestOf('another')}`)).toBeUndefined();
 });
 
 test('images share their layers, and one without a name has its id as its key', async () => {

@@ -5,13 +5,22 @@ import { BadInputError } from '../../core/errors.ts';
 import type { Image } from './image.ts';
 import { type ImportOptions, type ImportSource, importImages } from './import.ts';
 import { directoryMembers, stagedMembers } from './members.ts';
+import { normalizedReference } from './reference.ts';
 import { chunksOf } from './tar.ts';
 
 export { normalizedReference } from './reference.ts';
 
+/** An archive is read again if its record has an earlier format, which lacks the digests. */
+const RECORD_FORMAT = 2;
+
+/** `images` comes from `importArchive`. A digest identifies an image under any name. */
+export function findImage(images: ReadonlyMap<string, Image>, reference: string): Image | undefined {
+  return images.get(normalizedReference(reference)) ?? images.get(reference.split('@')[1] ?? '');
+}
+
 /**
  * `file` is a tar, plain or compressed, or a directory. The keys of the result are normalized references; an
- * image without a name has its id as its key.
+ * image without a name has its id as its key. The digests of its manifests are keys too.
  */
 export async function importArchive(
   file: string,
@@ -25,7 +34,7 @@ export async function importArchive(
   const source: ImportSource = {
     name: file,
     key: fs.realpathSync(file),
-    version: decisive.map(versionOf).join(' '),
+    version: [RECORD_FORMAT, ...decisive.map(versionOf)].join(' '),
     async read(staging, storeAll) {
       if (isDirectory) return storeAll(directoryMembers(file));
       options.onProgress?.(`reading ${file}`);

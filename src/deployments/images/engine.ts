@@ -1,4 +1,5 @@
 /** Imports an image from the container engine, through the archive that `docker save` would write. */
+import { hash } from 'node:crypto';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { connectEngine, reasonOf, statusOf } from '../docker/engine.ts';
@@ -41,8 +42,8 @@ export async function importFromEngine(
   const source: ImportSource = {
     name: reference,
     key,
-    // With containerd's image store, the engine's id is the digest of a manifest, not that of the config.
-    version: engineId,
+    // With containerd's image store, the engine's id also covers attestations, which each build renews.
+    version: hash('sha256', JSON.stringify([inspected.Created, inspected.Config, inspected.RootFS])),
     async read(staging, storeAll) {
       if (storedImage(engineId) !== undefined) return new Map([[key, engineId]]);
       onProgress?.(`reading ${reference} from the container engine`);

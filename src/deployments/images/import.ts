@@ -6,7 +6,7 @@ import { indexText } from './image-index.ts';
 import { type Layer, storedLayer, storeLayer } from './layers.ts';
 import { explainedStoreError, pathOfDigest } from './layout.ts';
 import { lease, removeAbandoned } from './leases.ts';
-import { type ArchivedImage, archivedImages, requiredMember } from './manifests.ts';
+import { type ArchivedImage, archivedImages, pinnedIds, requiredMember } from './manifests.ts';
 import type { Members } from './members.ts';
 import { recordedImages, type Source, writeRecord } from './sources.ts';
 import { Staging } from './staging.ts';
@@ -61,7 +61,9 @@ async function imported(
       const images = archivedImages(members);
       for (const image of images.values())
         await storeImage(image, { ...options, members, staging, name: source.name });
-      return new Map([...images].map(([reference, { id }]) => [reference, id]));
+      const named = [...images].map(([reference, { id }]) => [reference, id] as const);
+      const pinned = [...pinnedIds(members)].filter(([, id]) => named.some(([, each]) => each === id));
+      return new Map([...named, ...pinned]);
     });
     const images = new Map([...ids].map(([reference, id]) => [reference, storedImage(id)!]));
     writeRecord({ key: source.key, version: source.version, images: [...ids] }, staging);

@@ -91,6 +91,26 @@ export function archivedImages(members: Members): ReadonlyMap<string, ArchivedIm
   );
 }
 
+/** The id of the image to which each index and manifest leads, by the digest with which it can be pinned. */
+export function pinnedIds(members: Members): Map<string, string> {
+  const ids = new Map<string, string>();
+  const visit = (member: string): void => {
+    for (const descriptor of readJson(members, member, IndexOrManifest).value.manifests ?? []) {
+      const image = variantsOf(members, descriptor, 1).find(suitsHost);
+      if (image === undefined) continue;
+      ids.set(descriptor.digest, image.id);
+      visit(blobName(descriptor));
+    }
+  };
+  try {
+    visit('index.json');
+  } catch (error) {
+    // An archive with a usable manifest.json needs no index.
+    if (!(error instanceof ArchiveError)) throw error;
+  }
+  return ids;
+}
+
 function suitsHost(variant: Variant): variant is Variant & ArchivedImage {
   return variant.platform === HOST_PLATFORM;
 }

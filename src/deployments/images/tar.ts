@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import * as zlib from 'node:zlib';
 import type { Headers } from 'tar-stream';
 import { messageOf } from '../../core/errors.ts';
+import { startsWithZstd, zstdFrames } from './zstd-frames.ts';
 
 /** A defect of an archive. Its message follows "cannot import NAME: ". */
 export class ArchiveError extends Error {}
@@ -28,7 +29,7 @@ const CHUNK_BYTES = 256 * 1024;
 const BLOCK_BYTES = 512;
 const TAR_MAGIC = { offset: 257, text: 'ustar' } as const;
 /** The first bytes of each format, in hexadecimal. */
-const MAGIC = { gzip: '1f8b', zstd: '28b52ffd', zip: '504b', bzip2: '425a68', xz: 'fd377a585a00' } as const;
+const MAGIC = { gzip: '1f8b', zip: '504b', bzip2: '425a68', xz: 'fd377a585a00' } as const;
 
 type Chunks = AsyncIterable<Buffer>;
 
@@ -114,25 +115,34 @@ async function* decompressed(source: Chunks, subject: string): Chunks {
       yield head;
       yield* { [Symbol.asyncIterator]: () => iterator };
     })();
-    const decoder = decoderFor(head, subject);
-    if (decoder === undefined) return yield* whole;
-    // An error destroys the decoder, whose iterator then throws it.
-    pipeline(whole, decoder).catch(() => undefined);
-    yield* decoder;
+    yield* decoded(whole, head, subject);
   } finally {
     await iterator.return?.();
   }
 }
 
-function decoderFor(head: Buffer, subject: string): Transform | undefined {
+async function* decodedFrames(
+  frames: AsyncIterable<Chunks> | Chunks[],
+  createDecoder: () => Transform,
+): Chunks {
+  for await (const frame of frames) {
+    const decoder = createDecoder();
+    // An error destroys the decoder, whose iterator then throws it.
+    pipeline(frame, decoder).catch(() => undefined);
+    yield* decoder;
+  }
+}
+
+/** `head` is a copy of the first bytes of `source`. */
+function decoded(source: Chunks, head: Buffer, subject: string): Chunks {
   const { offset, text } = TAR_MAGIC;
-  if (head.toString('latin1', offset, offset + text.length) === text) return undefined;
+  if (head.toString('latin1', offset, offset + text.length) === text) return source;
   const start = head.toString('hex', 0, 8);
   const format = Object.entries(MAGIC).find(([, magic]) => start.startsWith(magic))?.[0];
-  if (format === 'gzip') return zlib.createGunzip({ chunkSize: CHUNK_BYTES });
-  if (format === 'zstd') {
+  if (format === 'gzip') return decodedFrames([source], () => zlib.createGunzip({ chunkSize: CHUNK_BYTES }));
+  if (startsWithZstd(head)) {
     const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
-    if (createZstdDecompress !== undefined) return createZstdDecompress();
+    if (createZstdDecompress !== undefined) return decodedFrames(zstdFrames(source), createZstdDecompress);
     const advice = 'use Node 22.15 or later, or compress it with gzip';
     throw new ArchiveError(`${subject} is compressed with zstd, which this Node cannot read: ${advice}`);
   }
@@ -140,6 +150,6 @@ function decoderFor(head: Buffer, subject: string): Transform | undefined {
   if (format !== undefined)
     throw new ArchiveError(`${subject} is compressed with ${format}; only gzip and zstd are supported`);
   // An empty layer has only the end marker, or no byte at all.
-  if (head.subarray(0, BLOCK_BYTES).every((byte) => byte === 0)) return undefined;
+  if (head.subarray(0, BLOCK_BYTES).every((byte) => byte === 0)) return source;
   throw new ArchiveError(`${subject} is not a tar archive`);
 }

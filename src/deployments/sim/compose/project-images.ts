@@ -8,9 +8,10 @@ import { Sharing } from '../../compose/isolation/sharing.ts';
 import { type ComposeModel, type ComposeService, unescaped } from '../../compose/model.ts';
 import type { Stack } from '../../compose/stack.ts';
 import { connectEngine } from '../../docker/engine.ts';
-import { importArchive, normalizedReference } from '../../images/archive.ts';
+import { findImage, importArchive } from '../../images/archive.ts';
 import { importFromEngine } from '../../images/engine.ts';
 import type { Image } from '../../images/image.ts';
+import { DIGEST } from '../../images/layout.ts';
 import { withBuildLock } from './build-lock.ts';
 import { startedServices } from './fields.ts';
 
@@ -35,7 +36,7 @@ export async function imagesOf(model: ComposeModel, sources: ImageSources): Prom
   const images = new Map<string, Image>();
   const others: Record<string, ComposeService> = {};
   for (const [name, service] of startedServices(model)) {
-    const image = archived.get(normalizedReference(referenceOf(model, name)));
+    const image = findImage(archived, referenceOf(model, name));
     if (image === undefined) others[name] = service;
     else images.set(name, image);
   }
@@ -46,13 +47,17 @@ export async function imagesOf(model: ComposeModel, sources: ImageSources): Prom
   } catch (error) {
     if (!(error instanceof FaultlineError) || error.code !== 'no-engine') throw error;
     const missing = [...new Set(Object.keys(others).map((name) => referenceOf(model, name)))].join(', ');
+    const names = [...archived.keys()].filter((key) => !DIGEST.test(key));
+    const aboutDigests = missing.includes('@')
+      ? ` (only an engine with containerd's image store saves the digest of a pinned image)`
+      : '';
     const advice =
       sources.archives.length === 0
         ? 'without an engine, name an archive from "docker save" with --set images=FILE'
-        : `the archives have only ${[...archived.keys()].join(', ') || 'images without a name'}`;
+        : `the archives have only ${names.join(', ') || 'images without a name'}`;
     throw new BadInputError(
       'no-image',
-      `cannot get the images ${missing}: ${error.message}; ${advice}`,
+      `cannot get the images ${missing}: ${error.message}; ${advice}${aboutDigests}`,
       error,
     );
   }
