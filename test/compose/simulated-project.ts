@@ -35,6 +35,26 @@ export function shell(script) {
   return { image: 'tiny', command: ['sh', '-c', script.replaceAll('$', '$$$$')] };
 }
 
+/** A service that stays up only if its steps have run in order, and its tmpfs mounts have their options. */
+export const PREPARED = {
+  ...shell(
+    '[ "$(cat /out/steps)" = "0 own 70 shared" ] && [ -O /own -a -G /own -a ! -k /own -a ! -r /closed ] && exec sleep infinity',
+  ),
+  user: '70:71',
+  environment: { WORD: 'shared' },
+  tmpfs: ['/own:uid=70,gid=71,mode=0700'],
+  volumes: ['out:/out', { type: 'tmpfs', target: '/closed', tmpfs: { mode: 0o700 } }],
+  healthcheck: { test: 'sleep 0.2', interval: '1s' },
+  pre_start: [
+    {
+      command: shell('sleep 1; umask 0; printf "$(id -u) $WORD " >/out/steps').command,
+      user: '0',
+      environment: { WORD: 'own' },
+    },
+    { command: shell('echo $(id -u) $WORD >>/out/steps').command },
+  ],
+};
+
 export function stored(user, run, ...file) {
   return user.read('runs', path.basename(run), ...file);
 }

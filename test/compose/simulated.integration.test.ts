@@ -4,6 +4,7 @@ import { nightly, sample } from '../tiers.ts';
 import {
   CAN_SIMULATE,
   IDLE,
+  PREPARED,
   project,
   REDIS,
   SET,
@@ -38,6 +39,15 @@ describe.runIf(CAN_SIMULATE)(withCompose('a simulated project'), () => {
       ]);
       expect((await lossy.runJson(run)).traceHash).toBe(first.traceHash);
     });
+  });
+
+  it('runs pre_start steps in order, and gives a tmpfs its owner and mode', async () => {
+    const user = project({
+      services: { app: PREPARED },
+      volumes: { out: {} },
+      commands: { 'parallel_driver_idle.sh': 'sleep 0.1' },
+    });
+    expect(await user.runJson(`test compose.yaml ${SHORT}`)).toMatchObject({ valid: true, reasons: [] });
   });
 
   it('starts in order, with the users, files, names and variables of the file', async () => {

@@ -5,6 +5,7 @@ import { BadInputError } from '../../core/errors.ts';
 import type { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import { refOf } from '../linux/proc.ts';
 import type { ComposeModel } from './model.ts';
+import { withPreStartJobs } from './pre-start.ts';
 
 const PROBE_MS_MAX = 30_000;
 const OUTPUT_CHARS_MAX = 16 * 1024;
@@ -126,6 +127,10 @@ export async function readModel(program: ComposeProgram, source: ModelSource): P
     const what = files.join(' and ') || `the project in ${directory}`;
     throw new BadInputError('bad-compose-file', `Compose rejects ${what}: ${error.message}`);
   }
+  return withPreStartJobs(parseModel(output, program));
+}
+
+function parseModel(output: string, program: ComposeProgram): ComposeModel {
   try {
     return JSON.parse(output) as ComposeModel;
   } catch (error) {

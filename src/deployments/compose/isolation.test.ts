@@ -2,7 +2,6 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listIn } from './isolation/sharing.ts';
-import { replicasOf } from './model.ts';
 import { project, READ_ONLY } from './testing/isolated-project.ts';
 
 describe('bind mounts', () => {
@@ -178,10 +177,6 @@ describe('a field that is not known to be safe', () => {
   it("is neither an extension nor a key of the user's", () => {
     const model = db({ 'x-own': { a: 1 }, environment: { a: '1' }, build: { args: { privileged: '1' } } });
     expect(project().isolated({ ...model, 'x-own': 1 }).notes).toEqual([]);
-  });
-
-  it('gets an alternative if it is pre_start', () => {
-    expect(() => replicasOf(db({ pre_start: [{}] }))).toThrow(/"pre_start".*service_completed_successfully/);
   });
 });
 

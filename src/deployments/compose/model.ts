@@ -38,6 +38,7 @@ export interface ComposeService extends Fields {
   readonly devices?: readonly (string | { readonly source: string })[];
   readonly extra_hosts?: readonly string[] | Readonly<Record<string, string>>;
   readonly ulimits?: Readonly<Record<string, number | Fields>>;
+  readonly pre_start?: readonly ComposeService[];
   readonly post_start?: readonly ComposeHook[];
   readonly pre_stop?: readonly ComposeHook[];
   readonly command?: readonly string[] | null;
@@ -160,12 +161,6 @@ export function replicasOf({ services = {} }: ComposeModel, jobs: readonly strin
     if (mode === 'host' || mode?.startsWith('container:'))
       throw unsupported(
         `service "${service}" has "network_mode: ${mode}"; faultline needs a network namespace that belongs to the run`,
-      );
-    // Compose would create a step's container without the run's labels, and outside the sidecar's network.
-    if (services[service]!.pre_start && idsOf(service).length > 0)
-      throw unsupported(
-        `service "${service}" has "pre_start", which faultline does not support; make each step a service ` +
-          `on which "${service}" depends with "condition: service_completed_successfully"`,
       );
     const isJob = awaited.includes(service) || jobs.includes(service);
     return idsOf(service).map((id) => ({ id, service, isJob, pod: podOf(service, id) }));

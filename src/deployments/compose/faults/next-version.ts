@@ -6,6 +6,7 @@ import { unknownName } from '../../../core/nearest.ts';
 import { type ComposeProgram, type ModelSource, readModel } from '../cli.ts';
 import { type ComposeModel, mapValues, unsupported, without } from '../model.ts';
 import { withOverrideFile } from '../override-file.ts';
+import { IMAGE_SOURCE } from '../pre-start.ts';
 
 /** An override file, or images by service. */
 export type UpgradeSource = string | Readonly<Record<string, string>>;
@@ -58,7 +59,7 @@ function withImages(model: ComposeModel, images: Readonly<Record<string, string>
   return {
     ...model,
     services: mapValues(services, (service, name) => {
-      const image = images[name]?.split('$').join('$$');
+      const image = images[String(service[IMAGE_SOURCE] ?? name)]?.split('$').join('$$');
       return image === undefined ? service : { ...without(service, 'build'), image };
     }),
   };

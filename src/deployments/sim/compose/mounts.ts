@@ -40,7 +40,7 @@ export function mountsOf(
   });
   const given = [
     ...(service.volumes ?? []).flatMap((mount) => mountOf(mount, anonymous, sources)),
-    ...(service.tmpfs ?? []).map((each) => tmpfs(absolute(each.split(':')[0]))),
+    ...(service.tmpfs ?? []).map(parseTmpfs),
     ...(service.secrets ?? []).map((use) => fileOf(use, 'secrets', sources.stack)),
     ...(service.configs ?? []).map((use) => fileOf(use, 'configs', sources.stack)),
   ];
@@ -76,7 +76,7 @@ function mountOf(
   { empty }: MountSources,
 ): PlannedMount[] {
   const [target, isReadOnly] = [absolute(mount.target), mount.read_only === true];
-  if (mount.type === 'tmpfs') return [tmpfs(target)];
+  if (mount.type === 'tmpfs') return [{ type: 'tmpfs', target, isReadOnly, mode: Object(mount.tmpfs).mode }];
   const copiesImage = Object(mount.volume).nocopy !== true;
   if (mount.source === undefined) return [anonymous(target, copiesImage)];
   if (mount.type !== 'bind') return [{ type: 'volume', name: mount.source, target, isReadOnly, copiesImage }];
@@ -126,8 +126,25 @@ function variableOf(name: string, { environment, directory }: Stack): string | u
   return environment[name] ?? process.env[name] ?? inFile();
 }
 
-function tmpfs(target: string): PlannedMount {
-  return { type: 'tmpfs', target, isReadOnly: false };
+/** Parses an entry such as `/data:uid=999,mode=0700`. As in `mount`, the last of two options wins. */
+function parseTmpfs(entry: string): PlannedMount {
+  const [path, list = ''] = entry.split(':');
+  const options = list.split(',');
+  const numeric = (name: string, prefix = ''): number | undefined => {
+    const text = options.findLast((each) => each.startsWith(`${name}=`))?.slice(name.length + 1);
+    if (text === undefined) return undefined;
+    const value = Number(prefix + text);
+    if (/^\d+$/.test(text) && Number.isInteger(value)) return value;
+    throw unsupported(`the tmpfs "${entry}" has an invalid ${name}`);
+  };
+  return {
+    type: 'tmpfs',
+    target: absolute(path),
+    isReadOnly: options.lastIndexOf('ro') > options.lastIndexOf('rw'),
+    mode: numeric('mode', '0o'),
+    uid: numeric('uid'),
+    gid: numeric('gid'),
+  };
 }
 
 function absolute(target: unknown): string {

@@ -72,6 +72,10 @@ describe('mounts', () => {
     ]);
   });
 
+  it.each(['uid=app', 'gid=', 'mode=0799'])('reject a tmpfs with %s', (option) => {
+    expect(() => mountsOf({ id: 'a' }, plan({ tmpfs: [`/run:${option}`] }), {})).toThrow('has an invalid');
+  });
+
   it('hide the parts of a bind mount that are listed under empty', () => {
     const bind = { type: 'bind', source: '/no/project', target: '/data' };
     expect(mounts('a', [bind], ['/no/project/db'])).toMatchObject([

@@ -47,9 +47,13 @@ export class ContainerFiles {
     const { image } = this.spec;
     const found = attempt(() => this.locate(mount.target).path);
     const path = found instanceof Errno ? mount.target : found;
-    // As with runc, a tmpfs gets the mode of the directory that it covers.
-    if (mount.type === 'tmpfs')
-      return sources.inMemory(sources.owned(new Directory(), image.entry(path)?.mode ?? 0o1777));
+    if (mount.type === 'tmpfs') {
+      // As with runc, the default is the mode of the directory that the tmpfs covers.
+      const { mode = image.entry(path)?.mode ?? 0o1777, uid = ROOT_ID, gid = ROOT_ID } = mount;
+      const top = new Directory();
+      Object.assign(this.#tree.attributes(top), { mode, uid, gid });
+      return sources.inMemory(top);
+    }
     const source = sources.volume(mount.name, mount.owner);
     if (mount.copiesImage) sources.fill(source, image, path);
     return source;

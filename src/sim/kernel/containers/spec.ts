@@ -45,7 +45,12 @@ export type ContainerMount = {
   /** A file that anyone may write, and that keeps nothing, as `/dev/null` does. */
   | { readonly type: 'sink'; readonly sink: Sink }
   /** The mount is empty at each start of the container. */
-  | { readonly type: 'tmpfs' }
+  | {
+      readonly type: 'tmpfs';
+      readonly mode?: number | undefined;
+      readonly uid?: number | undefined;
+      readonly gid?: number | undefined;
+    }
 );
 
 interface FileOwner {
