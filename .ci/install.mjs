@@ -7,14 +7,15 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { requirementsOf } from '../test/programs.mjs';
-import { condaPrefix, systemFiles } from './packages.mjs';
+import { condaPrefix, isDebian, privateDirectory, systemFiles } from './packages.mjs';
 
 /** This script keeps packages from starting their services. */
 const SERVICE_POLICY = '/usr/sbin/policy-rc.d';
 
-function isMissing({ programs, conda }) {
-  return programs.some((program) =>
-    conda ? !existsSync(path.join(condaPrefix(conda), 'bin', program)) : systemFiles(program).length === 0,
+function isMissing(requirement) {
+  const directory = privateDirectory(requirement);
+  return requirement.programs.some((program) =>
+    directory ? !existsSync(path.join(directory, program)) : systemFiles(program).length === 0,
   );
 }
 
@@ -44,6 +45,8 @@ function install(requirements) {
   }
   const packages = requirements.flatMap(({ debian = [] }) => debian);
   if (packages.length > 0) installFromDebian(packages);
+  for (const each of requirements.filter(({ unstable }) => unstable))
+    run(path.join(import.meta.dirname, 'unpack-unstable'), privateDirectory(each), ...each.unstable);
   const lacking = requirements.filter(isMissing).flatMap(({ programs }) => programs);
   if (lacking.length > 0)
     throw new Error(
@@ -52,7 +55,8 @@ function install(requirements) {
 }
 
 try {
-  install(requirementsOf(process.argv[2]).filter(isMissing));
+  const installable = requirementsOf(process.argv[2]).filter(({ unstable }) => !unstable || isDebian());
+  install(installable.filter(isMissing));
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

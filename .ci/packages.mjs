@@ -26,6 +26,17 @@ export function condaPrefix(specification) {
   return path.resolve(import.meta.dirname, '../.cache/conda', specification.replace(/[^\w.]+/g, '-'));
 }
 
+/** Only Debian has the mirror and the keys for the packages of Debian unstable. */
+export function isDebian() {
+  return existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'));
+}
+
+/** The directory to which the names of a requirement's programs are relative, unless they are the system's. */
+export function privateDirectory({ conda, unstable }) {
+  if (conda) return path.join(condaPrefix(conda), 'bin');
+  return unstable && path.resolve(import.meta.dirname, '../.cache/debian-unstable', unstable[0]);
+}
+
 /**
  * `names` includes the virtual packages that a package provides. Each dependency is a list of alternatives.
  */

@@ -3,7 +3,16 @@
  * tier. A tier has its own programs, those of the tiers before it, Node, npm and Debian's base system.
  *
  * `programs` are names or path patterns. `debian` or `conda` (the channel conda-forge) names their packages.
+ * `unstable` names packages of Debian unstable, which are only unpacked.
  */
+
+/** Current releases of programs that the machine also has in an older one. They are not put on PATH. */
+export const CURRENT = {
+  postgres: { programs: ['postgres', 'initdb'], conda: 'postgresql=18' },
+  node: { programs: ['node'], conda: 'nodejs=24' },
+  docker: { programs: ['usr/sbin/dockerd', 'usr/bin/containerd'], unstable: ['docker.io', 'containerd'] },
+};
+
 const ADDED_BY_TIER = {
   unit: [{ programs: ['git'], debian: ['git'] }],
   integration: [
@@ -66,6 +75,7 @@ const ADDED_BY_TIER = {
     },
     { programs: ['coredns'], conda: 'coredns' },
     { programs: ['catatonit', '/usr/lib/cni/bridge'], debian: ['catatonit', 'containernetworking-plugins'] },
+    ...Object.values(CURRENT),
   ],
 };
 
@@ -76,6 +86,7 @@ const ADDED_BY_TIER = {
 export const NOT_INSTALLABLE = [
   /needs the corpus/,
   /the host has no IPv6/,
+  /the host is not Debian/,
   /this Node does not have it/,
   /Grafana.*its image is missing/,
 ];
