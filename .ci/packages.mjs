@@ -31,7 +31,7 @@ export function isDebian() {
   return existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'));
 }
 
-/** The directory to which the names of a requirement's programs are relative, unless they are the system's. */
+/** The directory that holds a requirement's programs. Undefined if they are installed on the system. */
 export function privateDirectory({ conda, unstable }) {
   if (conda) return path.join(condaPrefix(conda), 'bin');
   return unstable && path.resolve(import.meta.dirname, '../.cache/debian-unstable', unstable[0]);

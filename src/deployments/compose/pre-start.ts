@@ -1,6 +1,6 @@
 /**
- * Turns each `pre_start` step into a job on which its service depends. Compose itself would run a step without
- * the run's labels and outside the sidecar's network. A job is isolated, logged and simulated like any service.
+ * Turns each `pre_start` step into a job on which its service depends. Compose would run a step without
+ * the run's labels and outside the sidecar's network. A job is isolated, logged and simulated as usual.
  */
 import { type ComposeModel, type ComposeService, mapValues, unsupported, without } from './model.ts';
 

@@ -70,7 +70,7 @@ export function findsCommands({ workload, needs }: Pick<BackendSpec, 'workload' 
 }
 
 /**
- * Whether the agent must see the processes of the pod's own containers. Faults of whole pods do not need that,
+ * Whether the agent must see the processes of the other containers. Faults of whole pods do not need that,
  * and their outcome depends on the program being process 1, which ignores a SIGTERM that it does not handle.
  */
 export function sharesProcesses(spec: Pick<BackendSpec, 'workload' | 'needs'>): boolean {
