@@ -78,6 +78,12 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
   });
 
   nightly(() => {
+    it('keeps what its first start has not synced, by default', async () => {
+      const project = { services: { db: observer('data') }, volumes: { data: null } };
+      const { user } = await tested(project, '- { at: 0.1, fault: power, on: [db], for: 0.1 }', '');
+      expect(observations(user)).toEqual(['start with nothing', 'start with table and unsynced']);
+    });
+
     it('keeps the unsynced files of its first start by default', async () => {
       const { user } = await tested(
         { services: { db: observer('data') }, volumes: { data: null } },
