@@ -11,6 +11,9 @@ const READ_CONCERNS = ['linearizable', 'majority', 'local'] as const;
 /** By default, the journal preallocates 200 MB per node, which would be stored with every run. */
 const SMALL_JOURNAL = '--wiredTigerEngineConfigString=log=(prealloc=false,file_max=10MB)';
 
+/** The diagnostic files have counts of spin loops, which differ between two simulations of one run. */
+const NO_DIAGNOSTICS = '--setParameter=diagnosticDataCollectionEnabled=false';
+
 function command({ host }: ServerNode): ServerCommand {
   try {
     createRequire(import.meta.url).resolve('mongodb');
@@ -20,7 +23,7 @@ function command({ host }: ServerNode): ServerCommand {
   }
   const network = [`--bind_ip=${host}`, `--port=${PORT}`, '--nounixsocket'];
   const storage = ['--dbpath=.', '--wiredTigerCacheSizeGB=0.25', '--oplogSize=100', SMALL_JOURNAL];
-  return { run: ['mongod', `--replSet=${REPLICA_SET}`, '--quiet', ...network, ...storage] };
+  return { run: ['mongod', `--replSet=${REPLICA_SET}`, '--quiet', NO_DIAGNOSTICS, ...network, ...storage] };
 }
 
 async function connect(
