@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { scratchDirectory } from '../../../test/setup/scratch.ts';
 import { NodeRunner } from './node-runner.ts';
@@ -17,7 +18,7 @@ function stalledServer(fields = {}) {
   });
   onTestFinished(() => spawn.mockRestore());
   const spec = { id: 'n1', dataDirectory, command, listen: { host: '127.0.0.1', port: 1 } };
-  return { runner: new NodeRunner('n1', { spec: () => spec, onSpawn: () => {} }), signals };
+  return { runner: new NodeRunner('n1', { spec: () => spec, onSpawn: () => {} }), signals, dataDirectory };
 }
 
 it('withdraws a pause that has not taken effect in time', async () => {
@@ -43,4 +44,10 @@ it('reports a configuration file that it cannot write as a failed start of the n
     code: 'node-died',
     message: expect.stringContaining('node n1 could not be prepared: EEXIST'),
   });
+});
+
+it("puts only the target's files into a server's data directory", async () => {
+  const { runner, dataDirectory } = stalledServer({ files: { 'server.conf': '' } });
+  await runner.start();
+  expect(readdirSync(dataDirectory)).toEqual(['server.conf']);
 });

@@ -57,6 +57,8 @@ export class NodeRunner implements ManagedNode {
   /** It has been asked to stop, so no exit is unexpected. */
   #isStopping = false;
   #retired = false;
+  /** A server's data directory has been initialized, and not wiped since. */
+  #isPrepared = false;
   /** The specification of a server's first start, which names what `retire` must remove. */
   #serverSpec: ServerSpec | undefined;
   #last: Promise<unknown> = Promise.resolve();
@@ -102,7 +104,8 @@ export class NodeRunner implements ManagedNode {
     const wrapper = this.#options.wrap?.() ?? [];
     if (isServerSpec(spec)) {
       this.#serverSpec ??= spec;
-      await prepareServer(spec, wrapper, events.onLog);
+      if (!this.#isPrepared) await prepareServer(spec, wrapper, events.onLog);
+      this.#isPrepared = true;
       // An upgrade may bring a program that no earlier start has checked.
       for (const argv of [spec.command.run, ...(spec.command.beside ?? [])]) {
         if (!this.#checkedPrograms.has(argv[0]!)) checkCommand(spec, argv);
@@ -167,7 +170,10 @@ export class NodeRunner implements ManagedNode {
   }
 
   wipe(): Promise<number> {
-    return this.whileDown((setUpFiles) => wipeDirectory(this.#options.spec().dataDirectory, setUpFiles));
+    return this.whileDown((setUpFiles) => {
+      this.#isPrepared = false;
+      return wipeDirectory(this.#options.spec().dataDirectory, setUpFiles);
+    });
   }
 
   /**

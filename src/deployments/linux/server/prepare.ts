@@ -1,6 +1,6 @@
 /**
- * Initializes a server's empty data directory from `files` and `prepare`. A marker file records completion;
- * without it, the directory is cleared and initialized again.
+ * Initializes a server's data directory from `files` and `prepare`. The directory gets no other file, because
+ * a server may take each file in it for one of its records.
  */
 
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,8 +19,6 @@ import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
-const MARK = '.prepared';
-
 /**
  * Call before any node starts. A server that cannot bind one of its ports may run regardless, and its clients
  * and peers would then write to whatever listens there.
@@ -35,16 +33,16 @@ export async function checkPortsFree(id: NodeId, host: string, ports: readonly n
 
 /** What faultline itself writes into the data directory. */
 export function setUpFilesOf({ dataDirectory, command }: ServerSpec): string[] {
-  return [MARK, ...Object.keys(command.files ?? {})].map((name) => join(dataDirectory, name));
+  return Object.keys(command.files ?? {}).map((name) => join(dataDirectory, name));
 }
 
+/** Clears the directory first, because an earlier attempt may have failed halfway. */
 export async function prepareServer(
   spec: ServerSpec,
   wrapper: readonly string[],
   onLog: (line: string) => void,
 ): Promise<void> {
   const { id, dataDirectory, command, user } = spec;
-  if (existsSync(join(dataDirectory, MARK))) return;
   for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
   try {
     const fence = packageFence(spec);
@@ -54,7 +52,7 @@ export async function prepareServer(
       writeDurably(join(dataDirectory, name), text, command.secretFiles?.includes(name) ? 0o600 : undefined);
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
     for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper, onLog);
-    writeDurably(join(dataDirectory, MARK), '');
+    syncPath(dataDirectory);
   } catch (error) {
     if (error instanceof StartError) throw error;
     throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error);
