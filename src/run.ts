@@ -657,6 +657,8 @@ async function drive({
     waitsMs: waitsMsOf(parts.target.plugin, parts.workload.name),
     record(op) {
       if (op.exchanges !== undefined) Object.assign(op, { exchanges: mask.excerpts(op.exchanges) });
+      // An error may quote the server's response.
+      if (op.message !== undefined) Object.assign(op, { message: mask.excerpts(op.message) });
       // A fault that fails may quote the log of a node, and a test command that fails has its output.
       const mayQuote = op.process === 'nemesis' || parts.workload.name === TEST_COMMANDS;
       const shown = mayQuote && op.type !== 'invoke' ? mask.messages(op) : op;

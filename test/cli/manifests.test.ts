@@ -35,7 +35,8 @@ export default {
       f === 'setup' ? { template: 'main', commands }
       : f === 'list-final' ? { template: 'main', commands: [] }
       : { ...value, exitCode: 1, output: [plain, 'denied: ' + encoded] };
-    const invoke = (op, done) => done({ type: 'ok', value: resultOf(op) });
+    const error = { type: 'info', error: 'client-error', message: 'postgres://app:' + plain + '@db' };
+    const invoke = (op, done) => done(seed === 3 ? error : { type: 'ok', value: resultOf(op) });
     return { nodes, time, view: { nodes }, faults: {}, exits: [], ready() {}, heal() {}, close() {},
       client: () => ({ invoke, close() {} }) };
   },
@@ -121,4 +122,9 @@ it('a test of a suite names its cluster', async () => {
   user.write('suite.yaml', 'tests: [{ targets: app.json, context: staging, agent-image: agent }]');
   const { tests } = await readSuite(path.join(user.dir, 'suite.yaml'));
   expect(kubernetesInput(tests[0].options)).toEqual({ context: 'staging', agentImage: 'agent' });
+});
+
+it("masks a Secret in the error of a client's operation", async () => {
+  await user.runHere(`test - ${OPTIONS} --seed 3`, { input: MANIFESTS });
+  expect(user.read('runs', 'latest', 'history.jsonl')).toContain('postgres://app:***@db');
 });
