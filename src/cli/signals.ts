@@ -14,6 +14,8 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const BLOCKED_CPU_MS = 2000;
 /** For code that blocks without computing. */
 const BLOCKED_WALL_MS = 15_000;
+/** Nobody presses Ctrl-C twice within this time. */
+const ECHO_MS = 50;
 
 /** Node's handle for one signal. Stopping it, unlike removing the listener, keeps a pending signal. */
 interface SignalHandle {
@@ -22,7 +24,7 @@ interface SignalHandle {
 }
 
 export function onTermination(handler: () => void): void {
-  const handles = SIGNALS.map((signal) => ({ signal, handle: listen(signal, handler) }));
+  const handles = SIGNALS.map((signal) => ({ signal, handle: listen(signal, withoutEchoes(handler)) }));
   // Captured now: the simulator traps the global while it runs.
   const afterStall = setImmediate;
   let stall: { readonly cpu: NodeJS.CpuUsage; wallMs: number; isReleased: boolean } | null = null;
@@ -41,6 +43,16 @@ export function onTermination(handler: () => void): void {
     stall.isReleased = true;
     for (const { handle } of handles) handle?.stop();
   });
+}
+
+/** `timeout` signals both its child and the child's group, and the second signal must not force an exit. */
+export function withoutEchoes(handler: () => void): () => void {
+  let handledMs = -Infinity;
+  return () => {
+    if (performance.now() - handledMs < ECHO_MS) return;
+    handler();
+    handledMs = performance.now();
+  };
 }
 
 function listen(signal: NodeJS.Signals, handler: () => void): SignalHandle | undefined {
