@@ -168,17 +168,22 @@ async function record(
   const isStored = hasPlan && store(() => writer.result(result));
   const hasFailed = outcome.valid === false;
   const traffic = hasFailed && isStored ? cluster?.traffic?.() : undefined;
-  if (traffic !== undefined) {
-    tracker.phase('decoding the recorded calls');
-    await storeCalls(traffic, writer, context);
-  }
+  if (traffic !== undefined) tracker.phase('decoding the recorded calls');
+  const conclusion = traffic && (await storeCalls(traffic, writer, context));
   const seed = {
     ...(excused && !hasFailed && { slowestRecovery: excused }),
     ...seedResultOf(scenario, outcome, replayed, given),
   };
   const isCurable =
     hasFailed && longerRecoveries.length > 0 && (await finalAnomaliesOf(outcome, catalog)).length === 0;
-  const recorded = { dir: writer.dir, result, replayed, seed, ...(isCurable && { isCurable }) };
+  const recorded = {
+    dir: writer.dir,
+    result,
+    replayed,
+    seed,
+    ...(isCurable && { isCurable }),
+    ...(conclusion && { conclusion }),
+  };
   if (!report || !isStored) return { ...recorded, report: null };
   tracker.phase('rendering the report');
   try {
@@ -191,8 +196,12 @@ async function record(
   }
 }
 
-/** The verdict stands without the calls. Their analysis is loaded on first use. */
-async function storeCalls(traffic: RecordedTraffic, writer: RunWriter, context: Context): Promise<void> {
+/** Returns the conclusion if the calls show a cause. The verdict stands without them. */
+async function storeCalls(
+  traffic: RecordedTraffic,
+  writer: RunWriter,
+  context: Context,
+): Promise<readonly string[] | undefined> {
   try {
     const { witnessCalls } = await import('./explain/traffic-cause.ts');
     const { scenario, history, logs, result } = readRun(writer.dir);
@@ -203,8 +212,10 @@ async function storeCalls(traffic: RecordedTraffic, writer: RunWriter, context: 
       maskOf(target.plugin, workload.name),
     );
     if (witnesses.length > 0) writer.file(FILES.calls, storedText('calls', { witnesses }));
+    return witnesses.find(({ diagnosis }) => diagnosis && diagnosis.stage !== 'unknown')?.conclusion;
   } catch (thrown) {
     context.observer.note(`faultline: the recorded calls could not be stored: ${messageOf(thrown)}`);
+    return undefined;
   }
 }
 

@@ -33,7 +33,7 @@ export function moment(ns: number): string {
 /** Run time over wall time: `×312`. */
 export function speed({ ownMs, wallMs }: { ownMs: number; wallMs: number }): string {
   const ratio = ownMs / Math.max(wallMs, 1);
-  return `×${ratio < 10 ? ratio.toFixed(1) : grouped(ratio)}`;
+  return `×${ratio < 10 ? ratio.toFixed(ratio < 0.1 ? 2 : 1) : grouped(ratio)}`;
 }
 
 export const VERDICT_WORDS = { true: 'VALID', false: 'INVALID', unknown: 'UNKNOWN' } as const;

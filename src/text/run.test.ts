@@ -23,6 +23,12 @@ it.each(['sim', 'local', 'docker', 'compose'])(
   },
 );
 
+it('gives the cause that the recorded calls show', () => {
+  const result = { valid: false, scenario: {}, reproduce: 'COMMAND' };
+  const run = { dir: 'a', report: null, replayed: null, result, conclusion: ['A write was made twice.'] };
+  expect(nextStepLines(run)[0]).toBe('cause         A write was made twice.');
+});
+
 it('counts the violations that have no witness', () => {
   const history = History.of(
     ['invoke', 'ok'].map((type) => ({ type, process: 0, f: 'read', value: null, timeNs: 0 })),

@@ -205,13 +205,14 @@ export function activityLines(result: RunResult): string[] {
  * needs no stored file, because a CI log may be all that is left. `name` is how a command refers to the run.
  */
 export function nextStepLines(
-  { dir, result, report, replayed }: RecordedRun,
+  { dir, result, report, replayed, conclusion }: RecordedRun,
   name = displayPath(dir),
 ): string[] {
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
     : `NOT the same: ${replayed?.difference ?? 'the first run differs from the later ones'}`;
   return [
+    ...(conclusion ? [labelled('cause', conclusion.join(' '))] : []),
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
     labelled('reproduce', result.reproduce),
     ...(result.valid === false

@@ -88,6 +88,8 @@ export interface RecordedRun {
   readonly replayed: Replayed | null;
   /** Path of the HTML report, if there is one. */
   readonly report: string | null;
+  /** Set if the recorded calls of a real run show the cause of its failure. */
+  readonly conclusion?: readonly string[];
 }
 
 /** The verdict of a set of seeds. */

@@ -1,4 +1,5 @@
 /** The console and the report open with what clients saw, and a failure keeps its identity. */
+
 import { expect, it } from 'vitest';
 import { assertions } from '../../checkers/assertions.ts';
 import { contextOf, historyOf, lines } from '../../checkers/testing/history.ts';
@@ -13,6 +14,7 @@ import { conclusionOfRun } from '../../src/rca/conclusion/conclusion.ts';
 import { withClientAssertions } from '../../src/run/assertions.ts';
 import { Painter } from '../../src/text/painter.ts';
 import { checkLines } from '../../src/text/run.ts';
+import { scratchDirectory } from '../setup/scratch.ts';
 
 const history = historyOf(lines([[0, 'read 2', 1000, 2000]]));
 
@@ -50,7 +52,10 @@ it('the report opens with what clients saw after explain has followed the invari
   const run = { ...sample, history, result: { ...sample.result, valid: false, results, faults: [] } };
   const input = {
     ...run,
-    cause: causeOfStored({ ...run, scenario: run.result.scenario }, worstFailure(results)),
+    cause: causeOfStored(
+      { ...run, dir: scratchDirectory('faultline-run-'), scenario: run.result.scenario },
+      worstFailure(results),
+    ),
   };
   expect(await html.render(input)).toMatch(
     /<h1>Odd order.*<svg.*Likely cause.*<h2>Cause.*--anomaly odd-order.*needs no fault\. The books differ/s,

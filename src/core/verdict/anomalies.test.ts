@@ -32,3 +32,15 @@ it('names the serving nodes that the history records', () => {
   const [anomaly] = withServingNodes(failed('a', ['lost']), history).anomalies;
   expect(anomaly!.servedBy).toEqual([{ op: 0, process: 3, f: 'read', node: 'n2' }]);
 });
+
+it('shows the request of the add that a wrong sum blames, instead of the latest adds', () => {
+  const exchanges = [{ request: 'POST /', response: '200' }];
+  const history = History.of(
+    ['add', 'add', 'read'].flatMap((f) => [
+      { type: 'invoke', process: 0, f, value: null, timeNs: 0 },
+      { type: 'ok', process: 0, f, value: 1, timeNs: 0, exchanges },
+    ]),
+  );
+  const anomalies = [{ ops: [2, 4], misapplied: { writes: [{ op: 0, effect: 'repeated' }] } }];
+  expect(withServingNodes({ anomalies }, history).anomalies[0].exchanges.map(({ op }) => op)).toEqual([0, 4]);
+});

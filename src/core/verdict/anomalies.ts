@@ -81,8 +81,12 @@ export function withServingNodes(result: CheckResult, history: History): CheckRe
 /** An anomaly has the requests of its last operations, up to this number. */
 const EXCHANGED_OPS_MAX = 12;
 
-function witnessExchanges({ ops, failedOps }: Anomaly, history: History): WitnessExchange[] {
-  const last = [...(ops ?? []).slice(-EXCHANGED_OPS_MAX), ...(failedOps ?? [])].slice(-EXCHANGED_OPS_MAX);
+function witnessExchanges({ ops, failedOps, misapplied }: Anomaly, history: History): WitnessExchange[] {
+  // Once the wrong writes of a sum are known, its other writes say nothing.
+  const shown = misapplied
+    ? [...misapplied.writes.map(({ op }) => op), ...ops.filter((op) => history.accessAt(op) === 'read')]
+    : (ops ?? []);
+  const last = [...shown.slice(-EXCHANGED_OPS_MAX), ...(failedOps ?? [])].slice(-EXCHANGED_OPS_MAX);
   return [...new Set(last)]
     .filter(Number.isInteger)
     .sort((a, b) => a - b)
