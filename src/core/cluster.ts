@@ -498,7 +498,7 @@ export interface Cluster {
   hostLookups?(): readonly HostLookup[];
   /** Set if the run has disk faults, and a simulated server keeps its data out of their reach. */
   diskReach?(): CheckResult | undefined;
-  /** Set if the power failures of simulated servers have tested little. An invalid run omits it. */
+  /** Set if the power failures of servers have tested little. An invalid run omits it. */
   unsyncedData?(): CheckResult | undefined;
   /** Set if the simulator has refused a call of a native node. Only an invalid run reports it. */
   simulatorGaps?(): CheckResult | undefined;

@@ -4,7 +4,7 @@ import type { CheckResult, Verdict } from './verdict.ts';
 /** A warning with this phrase also qualifies the headline. Stored runs contain the phrase. */
 export const LIVENESS_ONLY = 'only liveness was checked';
 
-/** The name of the result that says when simulated power failures have tested little. */
+/** The name of the result that says when power failures have tested little. */
 export const UNSYNCED_DATA = 'unsynced-data';
 
 export function isLivenessOnly(warnings: readonly string[] = []): boolean {

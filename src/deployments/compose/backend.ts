@@ -5,6 +5,7 @@ import { FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
@@ -318,6 +319,10 @@ export class ComposeBackend implements NodeBackend {
 
   get containerIds(): readonly string[] {
     return [...this.#containers.values()].map(({ containerId }) => containerId);
+  }
+
+  unsyncedData(): CheckResult | undefined {
+    return this.#serviceFaults.unsyncedData();
   }
 
   syncDisks(): Promise<void> {

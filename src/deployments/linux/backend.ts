@@ -9,6 +9,7 @@ import type { NodeView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
@@ -123,6 +124,8 @@ export interface NodeBackend {
   readonly links?: InterceptedLinks | undefined;
   /** Makes the nodes' files durable. Set if the backend has faults that lose unsynced writes. */
   syncDisks?(): Promise<void>;
+  /** See `Cluster`. */
+  unsyncedData?(): CheckResult | undefined;
   /** Heals all faults of the backend. */
   heal(): Promise<void>;
   /** Removes everything that the backend created. The nodes have been retired. */

@@ -17,7 +17,7 @@ import type { NodeFacts } from '../../core/node-facts.ts';
 import type { RecordedTraffic } from '../../core/traffic.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
-import type { TimeSpan } from '../../core/verdict/verdict.ts';
+import type { CheckResult, TimeSpan } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
 import { isServer } from '../../target/kinds.ts';
@@ -248,6 +248,10 @@ export class RealCluster implements Cluster {
 
   nodeFacts(): readonly NodeFacts[] | undefined {
     return this.#nodeFacts;
+  }
+
+  unsyncedData(): CheckResult | undefined {
+    return this.#backend.unsyncedData?.();
   }
 
   traffic(): RecordedTraffic | undefined {

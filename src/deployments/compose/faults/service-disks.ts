@@ -1,6 +1,9 @@
 /** Disk faults of Compose services. A service without a disk is unaffected, except that it loses power. */
+
 import type { DiskDamage, DiskFaults, Effect, Repair } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
+import type { CheckResult } from '../../../core/verdict/verdict.ts';
+import { UNSYNCED_DATA } from '../../../core/verdict/warnings.ts';
 import { AgentDiskFaults } from '../../linux/agent-disk.ts';
 import type { QuietPeriods } from '../../project/quiet-periods.ts';
 import type { ServiceNode } from '../service-node.ts';
@@ -13,6 +16,7 @@ export class ServiceDiskFaults implements DiskFaults {
   readonly #disks: ReadonlyMap<NodeId, ServiceEquipment>;
   readonly #quiet: QuietPeriods;
   readonly #faults: AgentDiskFaults;
+  readonly #poweredOff = new Set<NodeId>();
 
   constructor(
     nodes: ReadonlyMap<NodeId, ServiceNode>,
@@ -69,6 +73,15 @@ export class ServiceDiskFaults implements DiskFaults {
     return this.#inject(() => this.#faults.cutPower(nodes));
   }
 
+  /** Set if only services without a disk have lost power. Other seeds of a soak make up for that. */
+  unsyncedData(): CheckResult | undefined {
+    if (this.#poweredOff.size === 0 || this.#withDisks([...this.#poweredOff]).length > 0) return undefined;
+    const summary = 'no service with a volume of its own lost power';
+    const advice = `raise --time-limit, or pass --nemesis-targets ${[...this.#disks.keys()].join(',')}`;
+    const singleRunWarning = `${summary}, so durability was not tested; ${advice}`;
+    return { checker: UNSYNCED_DATA, valid: true, anomalies: [], summary, stats: { singleRunWarning } };
+  }
+
   /** The node is down. Resolves to the number of files removed. */
   async wipe(node: NodeId): Promise<number> {
     return (await this.#quiet.inject(async () => this.#disks.get(node)?.agent.call('wipe', undefined))) ?? 0;
@@ -86,6 +99,7 @@ export class ServiceDiskFaults implements DiskFaults {
 
   async #cutPower(node: ServiceNode): Promise<{ pid: number | null; lostBytes: number; isSilent: boolean }> {
     const { pid, isSilent } = await node.powerOff();
+    this.#poweredOff.add(node.id);
     const disk = node.view.state === 'down' ? this.#disks.get(node.id) : undefined;
     return { pid, isSilent, lostBytes: (await disk?.cutPower()) ?? 0 };
   }

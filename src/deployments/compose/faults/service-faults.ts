@@ -1,7 +1,9 @@
 /** The faults of the services' own resources: disks, clocks, CPU and memory. */
+
 import type { Faults } from '../../../core/cluster.ts';
 import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import type { CheckResult } from '../../../core/verdict/verdict.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import { ContainerResourceFaults } from '../../linux/resource-faults.ts';
 import type { QuietPeriods } from '../../project/quiet-periods.ts';
@@ -74,6 +76,10 @@ export class ServiceFaults {
     const preloaded = new Set<NodeId>();
     for (const [id, { agent }] of clocks) if (await agent.call('isPreloaded', undefined)) preloaded.add(id);
     if (preloaded.size < clocks.size) this.equipment.check(NOT_PRELOADED, (id) => preloaded.has(id));
+  }
+
+  unsyncedData(): CheckResult | undefined {
+    return this.#disks?.unsyncedData();
   }
 
   wipe(node: NodeId): Promise<number> {
