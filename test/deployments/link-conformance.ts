@@ -106,7 +106,14 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
         ),
       );
     beforeAll(async () => {
-      const needs = ['net.steps', 'net.proxy', 'net.shape', 'process.kill', 'process.pause'] as const;
+      const needs = [
+        'net.steps',
+        'net.proxy',
+        'net.shape',
+        'net.drop',
+        'process.kill',
+        'process.pause',
+      ] as const;
       probes = await ProbeCluster.start(deployment, needs);
       faults = probes.cluster.faults;
     }, 600_000);
@@ -146,6 +153,17 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect(await server.seen()).toMatchObject({ text: GET, events: [] });
       await faults.steps.heal();
       expect(await server.ended()).toMatchObject({ text: GET + INCR, events: ['end'] });
+    });
+
+    test('a held reply is lost if its connection is dropped', async () => {
+      await arm({ action: 'hold', durationMs: FOREVER_MS });
+      const { caller, server } = await request(probes);
+      await server.write(':1\r\n');
+      await faults.connections.drop(N1_TO_N2);
+      expect(await hitCounts()).toEqual([1]);
+      await faults.connections.stopDrops();
+      await caller.write(GET);
+      expect(await caller.ended()).toMatchObject({ text: '', events: ['ECONNRESET'] });
     });
 
     test('the agent decodes SQL, and lists its steps without values', async () => {

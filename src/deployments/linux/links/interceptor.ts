@@ -11,7 +11,7 @@ import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { PacketQueue, type QueuedPacket, SKIP_OWN_PACKETS } from '../network/packet-queue.ts';
 import { ACK, RST, SYN } from '../network/packets.ts';
-import { type Direction, keyOf } from '../network/protocol.ts';
+import { type Connection, type Direction, keyOf } from '../network/protocol.ts';
 import { type RuleOwner, RuleSet } from '../network/rule-set.ts';
 import { readSockets } from '../network/sockets.ts';
 import type { Traffic } from '../network/traffic.ts';
@@ -97,6 +97,15 @@ export class Interceptor {
     await this.#queue.open();
     await this.#rules.replace({ in: this.#chainRules('in'), out: this.#chainRules('out') });
     this.#sweeps = setInterval(() => void this.#sweep(), SWEEP_INTERVAL_MS).unref();
+  }
+
+  /** A held packet is already past the rules that drop its connection, so its release would deliver it. */
+  dropHeld(connections: readonly Connection[]): void {
+    for (const each of connections) {
+      const connection = this.#connections.get(keyOf(each));
+      connection?.caller.dropHeld();
+      connection?.server.dropHeld();
+    }
   }
 
   /** From then on, every new packet of an intact connection passes at once. */

@@ -116,7 +116,11 @@ export function networkHandlers(network: () => NodeNetwork): Handlers<NetworkCal
     reset: (all) => query(({ connections }) => connections.reset(all)),
     resetResponses: (flows) => change(({ connections }) => connections.resetResponses(flows)),
     stopResets: () => query(({ connections }) => connections.stopResets()),
-    drop: (all) => change(({ connections }) => connections.drop(all)),
+    drop: (all) =>
+      change(async ({ connections, interceptor }) => {
+        await connections.drop(all);
+        interceptor.dropHeld(all);
+      }),
     stopDrops: () => change(({ connections }) => connections.stopDrops()),
     failDns: (failure) => change(({ dns }) => dns.fail(failure)),
     healDns: () => query(({ dns }) => dns.heal()),
