@@ -55,6 +55,8 @@ export class Pipeline {
   readonly #early = new Set<unknown>();
   /** Each of them may have taken a value. */
   #unknownDequeues = 0;
+  /** The number of effects at which a read has given up on a missing one. */
+  #stalledCount: number | undefined;
 
   constructor(description: ClientDescription, opTimeoutMs = READ_TIMEOUT_MS, effectsWaitS = Infinity) {
     this.#effectsWaitMsMax = 1000 * effectsWaitS;
@@ -92,8 +94,11 @@ export class Pipeline {
       if (missing < fewest.missing) fewest = { missing, sinceMs: nowMs() };
       const isComplete = attempt.isFinished && missing === 0;
       if (isComplete && isSettled) return attempt;
+      // A pipeline that has done nothing since an earlier read gave up has already had the whole `wait`.
+      const waitMsMax = count === this.#stalledCount ? 1000 * DEFAULTS_S.effects + settleMs : Infinity;
       // A pipeline that is slow but working has lost nothing, so each arrival starts the wait again.
-      const hasStalled = nowMs() >= fewest.sinceMs + patienceMs;
+      const hasStalled = nowMs() >= fewest.sinceMs + Math.min(patienceMs, waitMsMax);
+      if (hasStalled && isSettled && missing > 0) this.#stalledCount = count;
       if (hasStalled && (isSettled || isComplete)) return attempt;
       if (hasStalled || nowMs() >= endMs) return { ...attempt, completion: STILL_GROWING };
       await sleep(isComplete ? Math.min(settleMs, EFFECTS_POLL_MS) : EFFECTS_POLL_MS);
