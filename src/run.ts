@@ -169,6 +169,8 @@ export interface Progress {
   nowNs(): number;
   /** See `Cluster.isStarting`. */
   isStarting?(): boolean;
+  /** See `Cluster.isSaturated`. */
+  isSaturated?(): boolean;
   /** See `Cluster.awaitedNodes`. */
   awaitedNodes?(): readonly string[];
   /** The nemeses that have got make-up faults after the time limit so far. */
@@ -676,6 +678,7 @@ async function drive({
   request.onBegin?.({
     nowNs: () => cluster.time.nowNs(),
     isStarting: () => cluster.isStarting?.() ?? false,
+    isSaturated: () => cluster.isSaturated ?? false,
     awaitedNodes: () => cluster.awaitedNodes?.() ?? [],
     extendedFor,
     pending() {

@@ -144,7 +144,7 @@ const soak: CommandSpec = {
       jobs: {
         short: 'j',
         takes: 'N',
-        doc: 'Seeds at a time (default: one per core; 1 outside the simulator)',
+        doc: 'Seeds at a time (default: one per core on sim, up to 8 on compose, and 1 elsewhere)',
       },
       search: {
         takes: 'NAME',

@@ -1,11 +1,17 @@
 /**
  * What consecutive real runs of one command share, so that only the first run pays for it: images, the
- * results of checks, and idle containers. The runs of a series never overlap.
+ * results of checks, and idle containers.
  */
 
 export class RunSeries {
+  /** Whether a run may start while earlier ones are in flight. See `Deployment.overlapObstacle`. */
+  readonly overlaps: boolean;
   readonly #values = new Map<string, unknown>();
   readonly #removals: (() => Promise<void>)[] = [];
+
+  constructor(overlaps = false) {
+    this.overlaps = overlaps;
+  }
 
   /** The value that an earlier run has made under this key. A failure is not retained. */
   async shared<T>(key: string, make: () => Promise<T>, remove?: (value: T) => Promise<void>): Promise<T> {

@@ -5,6 +5,7 @@
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { ComposeBackend } from './compose/backend.ts';
 import { EQUIPPED_CAPABILITIES } from './compose/faults/equip.ts';
+import { overlapObstacle } from './compose/overlap.ts';
 import { composeTarget } from './compose/stack.ts';
 import type { Deployment } from './deployment.ts';
 import { SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
@@ -39,6 +40,7 @@ const compose: Deployment = {
   needsCompose: true,
   available: docker.available,
   remoteHost: remoteEngineHost,
+  overlapObstacle,
   start(spec) {
     checkBuilt();
     const target = composeTarget(spec.target);

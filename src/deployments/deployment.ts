@@ -13,6 +13,7 @@ import type { NodeEvent } from '../core/node-event.ts';
 import type { ProgramAction } from '../core/program-action.ts';
 import type { Fork } from '../core/random.ts';
 import type { RunSeries } from '../core/run-series.ts';
+import type { Scenario } from '../core/scenario.ts';
 import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
@@ -127,6 +128,12 @@ export interface Availability {
   readonly lacksProgram?: boolean;
 }
 
+export interface OverlapObstacle {
+  readonly reason: string;
+  /** False for a risk that the user may accept with `--jobs`. */
+  readonly isCertain: boolean;
+}
+
 export interface Deployment {
   readonly name: string;
   readonly summary: string;
@@ -161,6 +168,8 @@ export interface Deployment {
   available(hosts?: Hosts, kubernetes?: KubernetesAccess): MaybePromise<Availability>;
   /** The other host that `available` would contact, if any. */
   remoteHost?(): string | undefined;
+  /** What keeps real runs of this target from overlapping. Without this method, they never overlap. */
+  overlapObstacle?(target: LoadedTarget, scenario: Scenario): Promise<OverlapObstacle | undefined>;
   start(spec: ClusterSpec): MaybePromise<Cluster>;
   /**
    * Removes what runs have left behind whose control process is gone; returns a message per action. For

@@ -88,9 +88,12 @@ export function inStep<T>(activity: string, { observer }: Context, step: () => P
   return step().finally(() => tracker.end());
 }
 
-/** The real runs that `work` records share their builds and containers. Those runs must not overlap. */
-export async function inSeries<T>(context: Context, work: (context: Context) => Promise<T>): Promise<T> {
-  const series = new RunSeries();
+/** The real runs that `work` records share their builds and containers. */
+export async function inSeries<T>(
+  context: Context,
+  work: (context: Context) => Promise<T>,
+  series = new RunSeries(),
+): Promise<T> {
   try {
     return await work({ ...context, series });
   } finally {

@@ -1,7 +1,7 @@
 /**
  * Runs many seeds of one target. Simulated seeds are not stored, except the first invalid one, which is run
- * again with recording, and that run is also its replay. Real runs cannot be repeated, so they run one at a
- * time and all are stored. An unknown seed does not stop the soak, unless the system never starts.
+ * again with recording, and that run is also its replay. Real runs cannot be repeated, so all of them
+ * are stored. An unknown seed does not stop the soak, unless the system never starts.
  */
 
 import { availableParallelism } from 'node:os';
@@ -30,6 +30,7 @@ import { areOpen } from './search/open-options.ts';
 import { realDeployment } from './search/real-deployment.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, recipeName, Search as SeedSearch } from './search/search.ts';
+import { overlapLimit } from './seeds/overlap-limit.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { isTimeLimitOpen } from './seeds/shorter-run.ts';
@@ -53,7 +54,10 @@ export interface SoakRequest {
   readonly seeds: number;
   /** No seed starts after this time, and simulated seeds in flight are dropped unless they have failed. */
   readonly budgetMs?: number | undefined;
-  /** Worker processes for simulated seeds; by default one per core. With 0 they run in this process. */
+  /**
+   * Worker processes for simulated seeds; by default one per core. With 0 they run in this process.
+   * For real seeds, the most that may overlap.
+   */
   readonly workers?: number | undefined;
   /** Continue after an invalid seed. */
   readonly keepGoing: boolean;
@@ -86,8 +90,11 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const [nextSeed, seedsLeft] = [firstSeed + opening.length, seeds - opening.length];
   const budget = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context);
   const real = await realDeployment(input, catalog);
+  const overlaps = execution.kind === 'overlapping';
   const search = isGuided
-    ? new OrderedSearch(new SeedSearch(input, target, nextSeed, seedsLeft, real && { ...real, budget }))
+    ? new OrderedSearch(
+        new SeedSearch(input, target, nextSeed, seedsLeft, real && { ...real, budget, overlaps }),
+      )
     : null;
   const deadline = budget?.signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
@@ -114,7 +121,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         },
       },
       onOutcome(outcome, job) {
-        if ('error' in outcome && drawsFaults && search?.replaceLast(lackingCapabilities(outcome.error))) {
+        if ('error' in outcome && drawsFaults && search?.replace(job, lackingCapabilities(outcome.error))) {
           observer.note(`faultline: the soak continues without some faults: ${messageOf(outcome.error)}`);
           return false;
         }
@@ -134,6 +141,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     },
     context,
   ).finally(() => tracker?.end());
+  if (overlaps) results.sort((a, b) => a.seed - b.seed);
 
   for (const name of coverage.programs.missing(request.functionsOf ?? []))
     observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);
@@ -213,12 +221,12 @@ async function planSoak(
   };
   const isGuided = open === 'sampled' && search !== 'random';
   if (deployment.deterministic !== true) {
-    if ((workers ?? 1) <= 1)
-      return { subject, execution: { kind: 'recorded', recording, isSeries: seeds > 1 }, isGuided };
-    throw new BadInputError(
-      'bad-option',
-      `--jobs must be 1 on ${on}: concurrent real runs disturb each other`,
-    );
+    const seedsMax = Math.min(seeds, await overlapLimit(first, workers, context));
+    const execution: Execution =
+      seedsMax > 1
+        ? { kind: 'overlapping', recording, seedsMax }
+        : { kind: 'recorded', recording, isSeries: seeds > 1 };
+    return { subject: { ...subject, jobs: seedsMax }, execution, isGuided };
   }
   const jobs = Math.min(seeds, workers ?? availableParallelism());
   if (jobs === 0) return { subject, execution: { kind: 'inline' }, isGuided };

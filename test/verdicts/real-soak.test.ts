@@ -11,7 +11,7 @@ import { quietContext } from '../../src/engine/context.ts';
 import { recheck } from '../../src/engine/recheck.ts';
 import { realDeployment, unmetNeeds } from '../../src/engine/search/real-deployment.ts';
 import { RECIPES } from '../../src/engine/search/recipes.ts';
-import { recipeName, Search } from '../../src/engine/search/search.ts';
+import { OrderedSearch, recipeName, Search } from '../../src/engine/search/search.ts';
 import { scenarioOf } from '../../src/engine/seeds/seed.ts';
 import { soak } from '../../src/engine/soak.ts';
 import { assemble } from '../../src/run/assemble.ts';
@@ -100,6 +100,17 @@ describe('recipes', () => {
       return recipeName(spec);
     });
   }
+
+  it('a seed does not wait for the seeds in flight, each of which can be replaced', () => {
+    const real = { capabilities: [], overlaps: true };
+    const search = new OrderedSearch(new Search({ target: 'any' }, { kind: 'env' }, 0, 20, real));
+    const jobs = search.jobs(0, 20);
+    const inFlight = Array.from({ length: 20 }, () => jobs.next().value);
+    for (const seed of [19, 3]) {
+      expect(search.replace(inFlight[seed], ['net.steps'])).toBe(true);
+      expect(jobs.next().value.spec).toMatchObject({ seed, open: { lacking: ['net.steps'] } });
+    }
+  });
 
   it('a capability alone adds its recipes', () => {
     expect(chosen({ capabilities: [] })).not.toContain('racing-steps');

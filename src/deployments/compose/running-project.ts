@@ -102,7 +102,9 @@ export class RunningProject {
     const next = spec.versions.isUpgrading ? isolate(stack.next!.model, options) : undefined;
     rejectNameClashes(stack, networks, others);
     for (const note of [...stack.notes, ...isolation.notes]) spec.onNote?.(note);
-    const sidecarImage = await nodeImage(engine, spec.onPhase ?? (() => {}));
+    const sidecarImage = await oncePerSeries(spec.series, ['sidecar image'], () =>
+      nodeImage(engine, spec.onPhase ?? (() => {})),
+    );
     return new RunningProject(spec, stack, {
       engine,
       sidecarImage,

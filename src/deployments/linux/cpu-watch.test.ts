@@ -75,3 +75,17 @@ it.each([
 it('measures nothing without /proc', () => {
   expect(new CpuMeter(() => [], path.join(import.meta.dirname, 'missing')).measure()).toBeUndefined();
 });
+
+it.each([
+  [true, [{ fromNs: 0, untilNs: 5e9 }]],
+  [false, []],
+])("if runs share the clients' thread (%s), a blocked thread starves a run for %j", (isShared, spans) => {
+  const timesNs = [0, 5e9];
+  const watch = new CpuWatch(
+    () => undefined,
+    () => timesNs.shift(),
+    isShared,
+  );
+  watch.stop();
+  expect(watch.starved).toEqual(spans);
+});

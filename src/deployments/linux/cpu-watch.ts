@@ -5,12 +5,16 @@
  * - Other programs used most of the machine. A system that spins keeps its own threads waiting.
  *
  * The load average shows neither: it includes the run's own threads, and lags by a minute.
+ *
+ * Overlapping runs share the clients' thread, which the checkers of one run can withhold from the others.
  */
 import { performance } from 'node:perf_hooks';
 import type { TimeSpan } from '../../core/verdict/verdict.ts';
 import type { CpuUsage } from './cpu-meter.ts';
 
 const PERIOD_MS = 1000;
+/** A period lasts this long only if the clients' thread was blocked for most of it. */
+const BLOCKED_PERIOD_NS = 2e9;
 /** A busy thread waits this much when it shares its core with four others. */
 const WAIT_RATIO_MIN = 0.8;
 const FOREIGN_RATIO_MIN = 2 / 3;
@@ -26,10 +30,12 @@ export class CpuWatch {
   readonly #measure: () => CpuUsage | undefined;
   readonly #nowNs: () => number;
   readonly #timer: NodeJS.Timeout;
+  readonly #sharesThread: boolean;
   #sinceNs: number;
 
   /** `measure` returns the usage since its previous call. */
-  constructor(measure: () => CpuUsage | undefined, nowNs: () => number) {
+  constructor(measure: () => CpuUsage | undefined, nowNs: () => number, sharesThread = false) {
+    this.#sharesThread = sharesThread;
     this.#measure = measure;
     this.#nowNs = nowNs;
     this.#sinceNs = nowNs();
@@ -40,6 +46,7 @@ export class CpuWatch {
   stop(): void {
     clearInterval(this.#timer);
     this.#endPeriod();
+    this.isSaturated = false;
   }
 
   /** The clients have one thread, which can be saturated alone. Without /proc, only that is observed. */
@@ -58,11 +65,15 @@ export class CpuWatch {
     this.#sinceNs = untilNs;
     const usage = this.#measure();
     this.#updateSaturation(usage, untilNs - fromNs);
-    if (usage === undefined || usage.foreignRatio < FOREIGN_RATIO_MIN) return;
-    // The scheduler does not see the time that a hypervisor takes from a running thread.
-    const waitRatio = Math.max(usage.longestWaitNs / (untilNs - fromNs), usage.stolenRatio);
-    if (waitRatio < WAIT_RATIO_MIN) return;
+    const wasBlocked = this.#sharesThread && untilNs - fromNs > BLOCKED_PERIOD_NS;
+    if (!wasBlocked && !isStarved(usage, untilNs - fromNs)) return;
     const previous = this.starved.at(-1)?.untilNs === fromNs ? this.starved.pop() : undefined;
     this.starved.push({ fromNs: previous?.fromNs ?? fromNs, untilNs });
   }
+}
+
+function isStarved(usage: CpuUsage | undefined, periodNs: number): boolean {
+  if (usage === undefined || usage.foreignRatio < FOREIGN_RATIO_MIN) return false;
+  // The scheduler does not see the time that a hypervisor takes from a running thread.
+  return Math.max(usage.longestWaitNs / periodNs, usage.stolenRatio) >= WAIT_RATIO_MIN;
 }

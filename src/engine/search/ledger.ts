@@ -1,7 +1,7 @@
 /**
  * Shares the cost of a search among its recipes. Seeds differ tenfold in cost, so with shares of the seeds
  * the most expensive recipe would take most of the time. Cost is counted in simulated events, which unlike
- * CPU time are the same in every run. On a real deployment it is wall time.
+ * CPU time are the same in every run. On a real deployment it is wall time, unless seeds overlap.
  */
 import type { RecipeCoverage } from '../../views/search.ts';
 import type { Recipe } from './recipe.ts';

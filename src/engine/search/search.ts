@@ -42,12 +42,16 @@ const LAG_MIN = 8;
 const LAG_RATIO = 0.25;
 /** Up to this many first seeds of a server run alone, until one has shown who calls whom. */
 const PROBES_MAX = 2;
+/** The ledger charges each seed at least 1, which is more than most recipes declare. */
+const COST_SCALE = 1000;
 const NS_PER_MS = 1e6;
 /** A real seed always finishes, so one that is longer than this starts only if it fits into the budget. */
 const OVERRUN_S_MAX = 45;
 
 export interface RealSearch extends RealDeployment {
   readonly budget?: { readonly leftMs: number } | undefined;
+  /** Other seeds run while one waits, so its wall time is not its cost. */
+  readonly overlaps?: boolean;
 }
 
 export class Search {
@@ -84,11 +88,11 @@ export class Search {
     this.#roundCount = seedCount / workloadCount;
     this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
     this.#real = real;
-    this.#ledger = new Ledger(workloadCount, real && expectedSeedS);
+    this.#ledger = new Ledger(workloadCount, real && !real.overlaps ? expectedSeedS : undefined);
   }
 
-  /** Real seeds run one at a time, so each can depend on all outcomes before it. */
-  get isSequential(): boolean {
+  /** No soak repeats the seeds of a real one, so each of those can depend on all outcomes so far. */
+  get isReal(): boolean {
     return this.#real !== undefined;
   }
 
@@ -141,8 +145,10 @@ export class Search {
     const name = recipeName(spec);
     if ('error' in outcome || name === undefined) return;
     const { result, states = [] } = outcome;
-    const cost = this.#real === undefined ? (result.events ?? 0) : outcome.wallMs;
-    this.#ledger.finish(recipeNamed(name), cost, result.valid === 'unknown');
+    const recipe = recipeNamed(name);
+    const realCost = this.#real?.overlaps ? recipe.cost * COST_SCALE : outcome.wallMs;
+    const cost = this.#real === undefined ? (result.events ?? 0) : realCost;
+    this.#ledger.finish(recipe, cost, result.valid === 'unknown');
     // The branches of a failed run would mostly repeat its failure, and a schedule leaves few choices.
     const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
     if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
@@ -224,24 +230,31 @@ export class OrderedSearch {
   /** Outcomes that the search has yet to learn, and the number that it has. */
   readonly #pending: (readonly [SeedSpec, SeedOutcome])[] = [];
   #learned = 0;
-  #isReplacing = false;
+  /** The jobs whose seeds must be chosen again. */
+  readonly #rejected: SeedJob[] = [];
 
   constructor(search: Search) {
     this.#search = search;
   }
 
-  /** Takes the outcome of each job, in the order of the jobs. */
+  /** Takes the outcome of each job, in the order of the jobs unless the seeds are real. */
   add({ spec }: SeedJob, outcome: SeedOutcome): void {
     this.#pending.push([spec, outcome]);
   }
 
   /**
    * Takes the place of `add` for a real seed that could not start without these capabilities. Returns whether
-   * the next job replaces that seed.
+   * a later job replaces that seed.
    */
-  replaceLast(lacking: readonly Capability[]): boolean {
-    this.#isReplacing = this.#search.leaveOut(lacking);
-    return this.#isReplacing;
+  replace(job: SeedJob, lacking: readonly Capability[]): boolean {
+    const { spec } = job;
+    this.#search.leaveOut(lacking);
+    if ('scenario' in spec || typeof spec.open !== 'object') return false;
+    // An overlapping seed may have been chosen before another showed the same lack.
+    const known = spec.open.lacking ?? [];
+    if (lacking.every((each) => known.includes(each))) return false;
+    this.#rejected.push(job);
+    return true;
   }
 
   /** Call when no more seeds will be chosen. The summary then covers all outcomes. */
@@ -259,15 +272,22 @@ export class OrderedSearch {
     const total = preceding.length + count;
     for (const [index, spec] of preceding.entries()) yield positionedJob(spec, index, total);
     for (let index = 0; index < count; index++) {
-      const lag = this.#search.isSequential ? 0 : Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
+      const inFlight = index - this.#learned - this.#pending.length;
+      const lag = this.#search.isReal ? inFlight : Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
       const horizon = this.#search.lacksTopology && index <= PROBES_MAX ? index : index - lag;
-      while (this.#learned + this.#pending.length < horizon) yield WAIT;
+      while (this.#learned + this.#pending.length < horizon) yield this.#replacement() ?? WAIT;
       for (; this.#learned < horizon; this.#learned++) this.#search.learn(...this.#pending.shift()!);
-      do {
-        this.#isReplacing = false;
-        const spec = this.#search.next(firstSeed + index);
-        yield { ...positionedJob(spec, preceding.length + index, total), coverage: true };
-      } while (this.#isReplacing);
+      const spec = this.#search.next(firstSeed + index);
+      yield { ...positionedJob(spec, preceding.length + index, total), coverage: true };
+      while (this.#rejected.length > 0) yield this.#replacement()!;
     }
+    // A real seed that is still in flight may need a replacement.
+    while (this.#search.isReal && this.#learned + this.#pending.length < count)
+      yield this.#replacement() ?? WAIT;
+  }
+
+  #replacement(): SeedJob | undefined {
+    const job = this.#rejected.shift();
+    return job && { ...job, spec: this.#search.next(job.spec.seed!) };
   }
 }

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Catalog } from '../../catalog.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
+import { RunSeries } from '../../core/run-series.ts';
 import type { SharedCheck } from '../../run/learned-resources.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
@@ -19,6 +20,7 @@ import { deserializeError, type SerializedError } from '../pool/serialized-error
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, storeFailure } from '../recorded-run.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
+import { OverlappingSeeds } from './overlapping-seeds.ts';
 import { runRecorded } from './recorded-seed.ts';
 import {
   type FailureOptions,
@@ -71,6 +73,8 @@ export type WorkerOutcome =
 export type Execution =
   /** One at a time in this process, each with a run directory. See `inSeries` for `isSeries`. */
   | { readonly kind: 'recorded'; readonly recording: Recording; readonly isSeries?: boolean }
+  /** Real seeds side by side in this process, each with a run directory. Outcomes come in any order. */
+  | { readonly kind: 'overlapping'; readonly recording: Recording; readonly seedsMax: number }
   /** One at a time in this process. */
   | { readonly kind: 'inline' }
   /**
@@ -112,6 +116,7 @@ export interface SeedLoop<Job extends SeedJob> extends FailureOptions {
 export async function runSeeds<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
   const { execution, storing } = loop;
   if (execution.kind === 'parallel') return runInWorkers(loop, execution, context);
+  if (execution.kind === 'overlapping') return runOverlapping(loop, execution, context);
   if (execution.kind === 'recorded' && execution.isSeries)
     return inSeries(context, (shared) => runInProcess(loop, shared));
   await runInProcess(loop, context);
@@ -141,6 +146,24 @@ async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: C
     );
     if (loop.onOutcome(outstanding.take(job)!, job)) return;
   }
+}
+
+function runOverlapping<Job extends SeedJob>(
+  loop: SeedLoop<Job>,
+  { recording, seedsMax }: Extract<Execution, { kind: 'overlapping' }>,
+  context: Context,
+): Promise<void> {
+  const { clock, catalog } = context;
+  const run = ({ spec, position }: Job, own: Context): Promise<SeedOutcome> => {
+    const startMs = clock.nowMs();
+    return runRecorded(spec, { ...recording, position }, own).then(
+      (outcome) => ({ ...outcome, wallMs: clock.nowMs() - startMs }),
+      (error: unknown) => seedError(error, spec, catalog),
+    );
+  };
+  const runAll = (shared: Context): Promise<void> =>
+    new OverlappingSeeds(loop, { seedsMax, run }, shared).run();
+  return inSeries(context, runAll, new RunSeries(true));
 }
 
 async function runHere(

@@ -1,0 +1,111 @@
+/** The test plays each seed: it begins the load, and ends the run. */
+import { mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { quietContext } from '../context.ts';
+import { OverlappingSeeds } from './overlapping-seeds.ts';
+
+function playedSoak() {
+  const runsDir = mkdtempSync(path.join(tmpdir(), 'overlap-'));
+  vi.useFakeTimers();
+  onTestFinished(() => {
+    vi.useRealTimers();
+    rmSync(runsDir, { recursive: true });
+  });
+  const machine = { isSaturated: false, freeBytes: 100 };
+  const deadline = new AbortController();
+  const [started, delivered, seeds] = [[], [], []];
+  const run = ({ spec: { seed } }, { observer, signal }) =>
+    new Promise((resolve) => {
+      started.push(seed);
+      seeds[seed] = { tracker: observer.trackRun({ seed }), signal, resolve };
+    });
+  const loop = {
+    jobs: [0, 1, 2, 3, 4].map((seed) => ({ spec: { seed } })),
+    deadline: deadline.signal,
+    onOutcome({ result }, { spec }) {
+      delivered.push(spec.seed);
+      return result?.valid !== true;
+    },
+  };
+  const overlap = { seedsMax: 3, run, freeBytes: () => machine.freeBytes };
+  const done = new OverlappingSeeds(loop, overlap, quietContext()).run();
+  const wait = () => vi.advanceTimersByTimeAsync(5000);
+  async function begin(...numbers) {
+    for (const seed of numbers) {
+      seeds[seed].tracker.begin({ isSaturated: () => machine.isSaturated });
+      await wait();
+    }
+  }
+  function end(seed, valid) {
+    const dir = path.join(runsDir, `seed${seed}`);
+    mkdirSync(dir, { recursive: true });
+    seeds[seed].resolve(valid instanceof Error ? { error: valid } : { result: { valid }, run: { dir } });
+    return wait();
+  }
+  return { runsDir, machine, deadline, started, delivered, seeds, done, wait, begin, end };
+}
+
+it('starts the first seed alone and then two at a time, up to the limit and until the deadline', async () => {
+  const { started, delivered, deadline, done, wait, begin, end } = playedSoak();
+  await wait();
+  expect(started).toEqual([0]);
+  await begin(0);
+  expect(started).toEqual([0, 1, 2]);
+  await begin(1, 2);
+  expect(started).toEqual([0, 1, 2]);
+  await end(1, true);
+  deadline.abort();
+  await begin(3);
+  for (const seed of [3, 0, 2]) await end(seed, true);
+  await done;
+  expect(delivered).toEqual([1, 3, 0, 2]);
+});
+
+it.each([{ isSaturated: true }, { freeBytes: 70 }])('adds no seed on a machine with %j', async (lack) => {
+  const { machine, started, begin, end } = playedSoak();
+  Object.assign(machine, lack);
+  await begin(0);
+  expect(started).toEqual([0]);
+  await end(0, true);
+  expect(started).toEqual([0, 1]);
+});
+
+it('a failure cancels the other seeds, and becomes the latest run', async () => {
+  const { runsDir, seeds, delivered, done, begin, end } = playedSoak();
+  await begin(0, 1, 2);
+  await end(1, false);
+  expect(seeds[0].signal.aborted).toBe(true);
+  await end(0, 'unknown');
+  await end(2, false);
+  await done;
+  expect(delivered).toEqual([1]);
+  expect(readdirSync(runsDir)).toEqual(['latest', 'seed1', 'seed2']);
+  expect(readlinkSync(path.join(runsDir, 'latest'))).toBe('seed1');
+});
+
+it('after an error, the seeds in flight finish', async () => {
+  const { delivered, done, begin, end } = playedSoak();
+  await begin(0, 1, 2);
+  await end(1, new Error('lost'));
+  await end(0, true);
+  await end(2, false);
+  await done;
+  expect(delivered).toEqual([1, 0, 2]);
+});
+
+it('a failed start counts only if the seed was alone', async () => {
+  const { started, delivered, done, begin, end } = playedSoak();
+  await begin(0, 2);
+  await end(2, true);
+  await begin(3);
+  await end(1, new Error('no free subnet'));
+  expect([started, delivered]).toEqual([[0, 1, 2, 3], [2]]);
+  await end(3, true);
+  await end(0, true);
+  await end(1, new Error('no free subnet'));
+  await done;
+  expect(started).toEqual([0, 1, 2, 3, 1]);
+  expect(delivered).toEqual([2, 3, 0, 1]);
+});

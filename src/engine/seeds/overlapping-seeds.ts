@@ -1,0 +1,194 @@
+/**
+ * Runs real seeds side by side, each on a cluster of its own. A real seed needs the CPU to start, and then
+ * mostly waits: for its next operation, for the end of a fault, or for a recovery. So few seeds start at
+ * a time, and only while the seeds in flight lack neither CPU nor memory.
+ *
+ *   seed 1   start | load | recovery
+ *   seed 2           start | load | extended recovery . . . . . .
+ *   seed 3                   start | load | recovery
+ */
+import { freemem } from 'node:os';
+import path from 'node:path';
+import { assert } from '../../core/errors.ts';
+import { lackingCapabilities } from '../../run/lacking-capabilities.ts';
+import type { Progress } from '../../run.ts';
+import { linkLatest, removeRun } from '../../store/run-directory.ts';
+import type { Context, Observer } from '../context.ts';
+import { WAIT } from '../pool/batch.ts';
+import type { SeedJob, SeedLoop, SeedOutcome } from './seed-loop.ts';
+
+/** A cluster measures its saturation once in this time. */
+const POLL_MS = 1000;
+/** About half of a start is the wait for health checks. */
+const STARTS_MAX = 2;
+/** The free memory must suffice for this many more seeds, because those in flight may still grow. */
+const SPARE_SEEDS = 3;
+
+interface Flight<Job> {
+  readonly job: Job;
+  /** The most seeds that have been in flight beside this one. */
+  neighborCount: number;
+  seed?: number;
+  /** Undefined until the load begins. */
+  progress?: Progress | undefined;
+}
+
+export interface Overlap<Job> {
+  readonly seedsMax: number;
+  /** Never rejects. */
+  run(job: Job, context: Context): Promise<SeedOutcome>;
+  readonly freeBytes?: () => number;
+}
+
+export class OverlappingSeeds<Job extends SeedJob> {
+  readonly #loop: SeedLoop<Job>;
+  readonly #overlap: Overlap<Job>;
+  readonly #context: Context;
+  readonly #jobs: Iterator<Job | typeof WAIT>;
+  readonly #freeBytes: () => number;
+  readonly #flights = new Map<Flight<Job>, Promise<readonly [Flight<Job>, SeedOutcome]>>();
+  /** The seeds that could not start beside others. */
+  readonly #postponed: Job[] = [];
+  readonly #cancelled = new AbortController();
+  readonly #startNotes = new Set<string>();
+  #seedsMax: number;
+  /** The free memory when no seed was in flight. */
+  #idleFreeBytes = 0;
+  /** The most memory that the seeds in flight have used on average. */
+  #seedBytes = 0;
+  #isStopped = false;
+  #latestDir: string | undefined;
+
+  constructor(loop: SeedLoop<Job>, overlap: Overlap<Job>, context: Context) {
+    this.#loop = loop;
+    this.#overlap = overlap;
+    this.#context = context;
+    this.#jobs = loop.jobs[Symbol.iterator]();
+    this.#freeBytes = overlap.freeBytes ?? freemem;
+    this.#seedsMax = overlap.seedsMax;
+  }
+
+  /** Delivers the outcomes as the seeds finish. No cluster outlives the call. */
+  async run(): Promise<void> {
+    try {
+      for (this.#startNext(); this.#flights.size > 0; this.#startNext()) {
+        const finished = await this.#nextFinished();
+        this.#measureMemory();
+        if (finished !== undefined) this.#finish(...finished);
+      }
+    } finally {
+      this.#cancelled.abort();
+      await Promise.all(this.#flights.values());
+    }
+    // Each run has moved the link at its start, but `explain` must find the failure that ended the soak.
+    if (this.#latestDir !== undefined) linkLatest(path.dirname(this.#latestDir), this.#latestDir);
+  }
+
+  /** Undefined if no seed finishes before the next look at the machine is due. */
+  #nextFinished(): Promise<readonly [Flight<Job>, SeedOutcome] | undefined> {
+    let timer: NodeJS.Timeout;
+    const poll = new Promise<undefined>((resolve) => {
+      timer = setTimeout(() => resolve(undefined), POLL_MS);
+    });
+    return Promise.race([...this.#flights.values(), poll]).finally(() => clearTimeout(timer));
+  }
+
+  #measureMemory(): void {
+    const usedBytes = this.#idleFreeBytes - this.#freeBytes();
+    this.#seedBytes = Math.max(this.#seedBytes, usedBytes / this.#flights.size);
+  }
+
+  #hasRoom(): boolean {
+    const flights = [...this.#flights.keys()];
+    if (flights.length === 0) return true;
+    if (flights.length >= this.#seedsMax) return false;
+    const loaded = flights.flatMap(({ progress }) => progress ?? []);
+    // Only a seed under load measures the machine. The first one has also built what the others share.
+    if (loaded.length === 0 || flights.length - loaded.length >= STARTS_MAX) return false;
+    if (loaded.some((progress) => progress.isSaturated?.())) return false;
+    return this.#freeBytes() > SPARE_SEEDS * this.#seedBytes;
+  }
+
+  #startNext(): void {
+    if (this.#isStopped || this.#context.signal.aborted || this.#loop.deadline?.aborted) return;
+    if (!this.#hasRoom()) return;
+    const neighborCount = this.#flights.size;
+    const job: Job | typeof WAIT | undefined = this.#postponed.shift() ?? this.#jobs.next().value;
+    assert(job !== WAIT || neighborCount > 0, 'no outcome is outstanding');
+    if (job === undefined || job === WAIT) return;
+    if (neighborCount === 0) this.#idleFreeBytes = this.#freeBytes();
+    for (const other of this.#flights.keys())
+      other.neighborCount = Math.max(other.neighborCount, neighborCount);
+    const flight: Flight<Job> = { job, neighborCount };
+    const signal = AbortSignal.any([this.#context.signal, this.#cancelled.signal]);
+    const running = this.#overlap.run(job, { ...this.#context, signal, observer: this.#observer(flight) });
+    this.#flights.set(
+      flight,
+      running.then((outcome) => [flight, outcome]),
+    );
+  }
+
+  /** The seeds share one progress line. All starts have the same notes, and a later note names its seed. */
+  #observer(flight: Flight<Job>): Observer {
+    const { observer } = this.#context;
+    const { tracker } = this.#loop;
+    return {
+      ...observer,
+      note: (message) => {
+        if (flight.progress !== undefined) return observer.note(`${message} (seed ${flight.seed})`);
+        if (!this.#startNotes.has(message)) observer.note(message);
+        this.#startNotes.add(message);
+      },
+      trackRun({ seed }) {
+        flight.seed = seed;
+        flight.progress = undefined;
+        return {
+          begin(progress) {
+            flight.progress = progress;
+            tracker?.phase(null);
+          },
+          phase(activity) {
+            if (flight.progress === undefined) tracker?.phase(`seed ${seed}: ${activity}`);
+          },
+          end() {},
+        };
+      },
+    };
+  }
+
+  #finish(flight: Flight<Job>, outcome: SeedOutcome): void {
+    this.#flights.delete(flight);
+    const success = 'error' in outcome ? undefined : outcome;
+    if (this.#cancelled.signal.aborted) {
+      if (success?.run !== undefined && success.result.valid !== false) removeRun(success.run.dir);
+      return;
+    }
+    if (!this.#context.signal.aborted && mayBeCrowdedOut(flight, outcome)) {
+      this.#postpone(flight);
+      return;
+    }
+    this.#latestDir = success?.run?.dir ?? this.#latestDir;
+    this.#loop.tracker?.add(success?.result ?? null);
+    if (!this.#loop.onOutcome(outcome, flight.job)) return;
+    this.#isStopped = true;
+    // After an error, the seeds in flight may still find a failure.
+    if (success !== undefined) this.#cancelled.abort();
+  }
+
+  #postpone({ job, seed, neighborCount }: Flight<Job>): void {
+    this.#seedsMax = Math.min(this.#seedsMax, Math.ceil(neighborCount / 2));
+    this.#postponed.push(job);
+    this.#context.observer.note(
+      `faultline: seed ${seed} did not start beside other seeds, so it starts again, and the soak ` +
+        `continues with ${this.#seedsMax} at a time`,
+    );
+  }
+}
+
+/** Other seeds may have used up what a start needs, such as the subnets of a container engine. */
+function mayBeCrowdedOut({ seed, progress, neighborCount }: Flight<unknown>, outcome: SeedOutcome): boolean {
+  if (seed === undefined || progress !== undefined || neighborCount === 0) return false;
+  return 'error' in outcome
+    ? lackingCapabilities(outcome.error).length === 0
+    : outcome.result.valid !== false;
+}
