@@ -58,17 +58,46 @@ it('does not take unseen file operations for a write that was not durable', () =
   expect(diagnosis?.stage).toBe('unknown');
 });
 
-it('names a race only if the calls of its operations can be told apart, on one clock', () => {
-  const race = (isStaggered: boolean) => (run: ScriptedRun) => {
-    const first = run.request('add', 7);
-    if (isStaggered) first.call('db', SELECT, '1');
-    const second = run.request('add', 8).call('db', SELECT, '1');
-    if (!isStaggered) first.call('db', SELECT, '1');
-    first.call('db', 'UPDATE t SET n = 8 WHERE id = 1', 'UPDATE 1').end();
-    second.call('db', 'UPDATE t SET n = 9 WHERE id = 1', 'UPDATE 1').end();
-  };
+it('names a race only on one clock, and its operations only if their calls can be told apart', () => {
+  const race =
+    (isStaggered: boolean, hasFreshRead = false) =>
+    (run: ScriptedRun) => {
+      const first = run.request('add', 7);
+      if (isStaggered) first.call('db', SELECT, '1');
+      const second = run.request('add', 8).call('db', SELECT, '1');
+      if (!isStaggered) first.call('db', SELECT, '1');
+      first.call('db', 'UPDATE t SET n = 8 WHERE id = 1', 'UPDATE 1').end();
+      if (hasFreshRead) run.task('api2').call('db', SELECT, '8');
+      second.call('db', 'UPDATE t SET n = 9 WHERE id = 1', 'UPDATE 1').end();
+    };
   const stage = (...args) => stored(...args, 'read-too-low').diagnosis?.stage ?? 'unknown';
   expect(stage(race(true), {})).toBe('retained');
-  expect(stage(race(false), {})).toBe('unknown');
+  expect(stage(race(false), {})).toBe('retained');
+  expect(stored(race(false), {}, 'read-too-low').conclusion!.join(' ')).not.toMatch(/add [78]/);
+  expect(stage(race(false, true), {})).toBe('unknown');
   expect(stage(race(true), { hasOneClock: false })).toBe('unknown');
+});
+
+it('dates a write whose reply was lost by its arrival, however late the reply was seen', () => {
+  const retry = (run: ScriptedRun): void => {
+    const handler = run.request('add', 7).loseReply('redis', 'INCRBY c 7', '7');
+    run.timeNs += 299e6;
+    const second = handler.send('redis', 'INCRBY c 7');
+    second.deliver();
+    run.timeNs += 500e6;
+    second.answer('14');
+    second.reset();
+    handler.end('info');
+  };
+  expect(stored(retry, {}, 'read-too-high').conclusion![1]).toMatch(/^300 ms later, redis executed/);
+});
+
+it('does not take a read and a write whose operations are unknown for those of one task', () => {
+  const update = (n: number): string => `UPDATE t SET n = ${n} WHERE id = 1`;
+  const script = (run: ScriptedRun): void => {
+    run.task('api').call('db', SELECT, '1');
+    for (const n of [5, 6, 7, 8]) run.request('add', n).call('db', update(n), 'UPDATE 1').end();
+    run.task('api').call('db', update(2), 'UPDATE 1');
+  };
+  expect(stored(script, {}, 'read-too-low').diagnosis?.defect).not.toBe('out-of-order');
 });

@@ -57,7 +57,9 @@ export function callEvent(
   const fate = fateAt(call, asOf);
   const last = kind === 'write' && call.confirmed < asOf ? decidingCall(call) : call;
   const hasEnded = last.confirmed < asOf && fate !== 'uncommitted';
-  const effect = fate === 'committed' || fate === 'rolled-back' ? last.answered : call.answered;
+  // A lost reply may have waited in the server's socket behind a held one, so its packet does not date it.
+  const executed = run.wire !== undefined && fate === 'reply-lost' ? call.received : call.answered;
+  const effect = fate === 'committed' || fate === 'rolled-back' ? last.answered : executed;
   const at = effect < asOf ? effect : sent;
   const { obstacle, faults } = hindrance(run, last, last.sent, hasEnded ? last.confirmed : asOf);
   const isHindered = !hasEnded && fate !== 'done';

@@ -23,6 +23,7 @@ import { observed, returned } from './stages/observation.ts';
 import { repeated } from './stages/repetition.ts';
 import { checked, retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
+import { unattributedRace } from './stages/unattributed-race.ts';
 import { finished, handed } from './stages/work.ts';
 import { lastObserver, suspectsOf } from './suspects.ts';
 import { isSupported } from './wire-evidence.ts';
@@ -129,6 +130,7 @@ function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Dia
   return (
     (observer && supported(returned(run, observer, usualFor(observer)), observer)) ??
     firstOf(STAGE_CHECKS, (check) => firstOf(journeys, (each) => checkedStage(check, each))) ??
+    (journeys[0] && unattributedRace(journeys[0])) ??
     supported(accountOf(journeys))
   );
 }

@@ -5,7 +5,7 @@
 import { MASK } from '../../../core/credentials.ts';
 import { isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { Message } from '../../steps/messages.ts';
-import { type Call, NEVER } from './calls.ts';
+import { type Call, isSameStatement, NEVER } from './calls.ts';
 import type { CauseEvent, Diagnosis, Stage } from './diagnosis.ts';
 import type { Recording, Request } from './recording.ts';
 
@@ -39,6 +39,7 @@ export function isSupported(run: Recording, found: Diagnosis, subjects: readonly
     ...cited.map(({ operation }) => operation ?? -1),
   ];
   if (operations.some((each) => uncertain.has(each))) return false;
+  if (defect === 'out-of-order' && cited.some((call) => lacksItsOperation(run, call))) return false;
   const omissions = events.filter((each) => each.kind === 'omission');
   if (defect !== 'missing' && omissions.length === 0) return true;
   if (!hasAllSends) return false;
@@ -56,6 +57,13 @@ export function isSupported(run: Recording, found: Diagnosis, subjects: readonly
   return (
     !hasUndecoded && omissions.every((each) => !UNOBSERVABLE.includes(each.what) && !mayBeDropped(run, each))
   );
+}
+
+/** Operations send such calls too, so two of them without an operation need not belong to one task. */
+function lacksItsOperation(run: Recording, call: Call): boolean {
+  const isAttributedTwin = (each: Call): boolean =>
+    each.operation !== undefined && each.node === call.node && isSameStatement(each, call);
+  return call.operation === undefined && run.calls.some(isAttributedTwin);
 }
 
 /** A call that counts as background work may still be the request's own. */
