@@ -57,3 +57,18 @@ it('does not inject a skipped fault later, when its nemesis could', () => {
   const nemeses = [SLOW, { ...IDLE, generator: () => generator }];
   expect(firstOpOfTwoLines(nemeses)[0]).toBe('begin');
 });
+
+it('faults that end together share one heal, which names all their nodes', () => {
+  const generator = ({ targets }) => ({ f: 'begin', value: { nodes: targets } });
+  const nemeses = [{ ...SLOW, endsTogether: true, generator }];
+  const faults = ['a', 'b'].map((node, i) => ({
+    atS: i,
+    forS: 9 - i,
+    fault: 'slow',
+    on: [node],
+    settings: {},
+  }));
+  const schedule = scheduledFaults(faults, { nemeses, optionsOf: () => ({}) }, 0);
+  const invoked = [...play(onNemesis(schedule), { nemeses })].filter(({ type }) => type === 'invoke');
+  expect(invoked.map(({ f, value }) => `${f} ${value.nodes}`)).toEqual(['begin a', 'begin b', 'end a,b']);
+});

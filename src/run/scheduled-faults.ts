@@ -78,7 +78,8 @@ class ScheduledFaults implements Generator {
     const heal = tagged(healOf(begin[0], nemesis), next);
     const lastsNs = Math.round(next.forS * NS_PER_S);
     const due = { timeNs: first.timeNs + lastsNs, next: heal, lastsNs };
-    return this.#with([tagged(begin[0], next), null], [...rest, due]);
+    const pending = nemesis.endsTogether ? withSharedHeal(rest, due) : [...rest, due];
+    return this.#with([tagged(begin[0], next), null], pending);
   }
 
   /** A fault's duration counts from the end of its injection, which may be late and slow. */
@@ -107,6 +108,16 @@ class ScheduledFaults implements Generator {
  */
 function rankOf({ next, isStep }: Due): number {
   return 'f' in next && !isStep ? 0 : 1;
+}
+
+/** One heal reports the effects of all faults that end with it, so it must name the nodes of them all. */
+function withSharedHeal(pending: readonly Due[], heal: Due & { readonly next: Invocation }): Due[] {
+  const { f, value } = heal.next;
+  const same = pending.filter(({ timeNs, next }) => timeNs === heal.timeNs && 'f' in next && next.f === f);
+  if (same.length === 0) return [...pending, heal];
+  const nodes = [...same, heal].flatMap(({ next }) => ((next as Invocation).value as FaultValue).nodes);
+  const next = { f, value: { ...(value as FaultValue), nodes: [...new Set(nodes)] } };
+  return [...pending.filter((each) => !same.includes(each)), { ...heal, next }];
 }
 
 type FaultRequest = Pick<ScheduledFault, 'fault' | 'on' | 'settings'>;

@@ -44,3 +44,8 @@ export function isInlineSchedule(given: string): boolean {
 export function entryLocation({ file }: FaultSchedule, { line, atS }: ScheduledFault): string {
   return isInlineSchedule(file) ? `--schedule, at ${atS} s` : `${file}, line ${line}`;
 }
+
+/** When the fault is due to be healed. Unlike a sum of seconds, the result can be compared exactly. */
+export function scheduledEndNs({ atS, forS }: ScheduledFault): number {
+  return Math.round(atS * 1e9) + Math.round(forS * 1e9);
+}

@@ -2,7 +2,7 @@
  * A run on a real deployment as a fault schedule, and smaller variants of it. Such a run does not repeat, so
  * its operations are left to the generators and only the faults are fixed.
  */
-import type { ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import { type ScheduledFault, scheduledEndNs } from '../../core/faults/fault-schedule.ts';
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { History } from '../../core/history/history.ts';
@@ -34,6 +34,11 @@ interface FinishedRun {
   readonly faults: readonly FaultRecord[];
 }
 
+/** A fault that is too small to count as a test may still have caused the failure. */
+export function hadEffect({ effectCount, isNegligible }: FaultRecord): boolean {
+  return effectCount > 0 || isNegligible === true;
+}
+
 /** The faults that took effect. A role such as `leader` is kept, because another node has it in a rerun. */
 export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Schedule {
   const { scenario, history } = run;
@@ -43,21 +48,39 @@ export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Sc
     return { faults: scenario.schedule.faults.toSorted((a, b) => a.atS - b.atS), ...rest };
   const startMs = history.length === 0 ? 0 : history.timeNsAt(0) / 1e6;
   const secondsOf = (ms: number) => rounded(Math.max(0, ms - startMs) / 1000);
-  // A fault that is too small to count as a test may still have caused the failure.
-  const effective = run.faults.filter(({ effectCount, isNegligible }) => effectCount > 0 || isNegligible);
+  const effective = run.faults.filter(hadEffect);
   const faults = effective.flatMap((fault, i): ScheduledFault[] => {
     const nemesis = nemeses.find(({ name }) => name === fault.nemesis)!;
-    const atS = secondsOf(fault.atMs);
+    const untilS = fault.untilMs === null ? timeLimitS : secondsOf(fault.untilMs);
     const next = effective.slice(i + 1).find((other) => other.nemesis === fault.nemesis);
     // Faults that are healed together may not touch.
     const limitS = nemesis.endsTogether && next ? secondsOf(next.atMs) - FAULT_S_MIN : Infinity;
-    const untilS = fault.untilMs === null ? timeLimitS : secondsOf(fault.untilMs);
-    const forS = rounded(Math.min(Math.max(untilS, atS + FAULT_S_MIN), limitS) - atS);
+    const { atS, forS } = nemesis.awaitsRequests
+      ? waitingPeriod(
+          fault.atMs - startMs,
+          fault.untilMs === null ? 1000 * timeLimitS : fault.untilMs - startMs,
+        )
+      : coarsePeriod(secondsOf(fault.atMs), untilS, limitS);
     if (forS <= 0) return [];
     const name = nemesis.faults.length === 1 ? nemesis.name : fault.f;
     return [{ atS, forS, fault: name, ...aimOf(fault, valueOfFault(history, fault), nemesis), line: 0 }];
   });
-  return { faults, ...rest, timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))) };
+  return {
+    faults: faults.sort((a, b) => a.atS - b.atS),
+    ...rest,
+    timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))),
+  };
+}
+
+type Period = Pick<ScheduledFault, 'atS' | 'forS'>;
+
+function coarsePeriod(atS: number, untilS: number, limitS: number): Period {
+  return { atS, forS: rounded(Math.min(Math.max(untilS, atS + FAULT_S_MIN), limitS) - atS) };
+}
+
+/** Faults that wait for requests are armed milliseconds apart, and each waits until their shared heal. */
+function waitingPeriod(atMs: number, untilMs: number): Period {
+  return { atS: Math.round(atMs) / 1000, forS: (Math.round(untilMs) - Math.round(atMs)) / 1000 };
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -69,14 +92,28 @@ function valueOfFault(history: History, { f, atMs }: FaultRecord): Fields {
   return {};
 }
 
-function aimOf(fault: FaultRecord, value: Fields, nemesis: Nemesis): Pick<ScheduledFault, 'on' | 'settings'> {
+function aimOf(
+  fault: FaultRecord,
+  value: Fields,
+  nemesis: Nemesis,
+): Pick<ScheduledFault, 'on' | 'settings' | 'texts'> {
   const selector = String(value.target ?? value.shape);
   const isKept = Object.hasOwn(nemesis.targets, selector) && !RANDOM_SELECTORS.includes(selector);
   const sizes: Fields = { ...value, ...(typeof value.shape === 'object' && value.shape) };
   const settings = Object.keys({ ...nemesis.settings, ...nemesis.parameters }).flatMap((name) =>
     typeof sizes[name] === 'number' ? [[name, sizes[name]] as const] : [],
   );
-  return { on: isKept ? [selector] : fault.nodes, settings: Object.fromEntries(settings) };
+  // A parameter's full name may be a field of every entry, as `at` is.
+  const texts = Object.entries(nemesis.parameters ?? {}).flatMap(([name, { unit, alias, choices }]) => {
+    const text = value[name];
+    const isValid = unit === 'text' && typeof text === 'string' && (choices?.includes(text) ?? true);
+    return isValid ? [[alias ?? name, text] as const] : [];
+  });
+  return {
+    on: isKept ? [selector] : fault.nodes,
+    settings: Object.fromEntries(settings),
+    ...(texts.length > 0 && { texts: Object.fromEntries(texts) }),
+  };
 }
 
 /** Only these faults, with the idle time around them removed. */
@@ -85,20 +122,28 @@ export function compacted(schedule: Schedule, faults: readonly ScheduledFault[] 
   const moved = faults.map((fault, i) => {
     savedS += Math.max(0, fault.atS - busyUntilS - (i === 0 ? IDLE_S.first : IDLE_S.between));
     busyUntilS = Math.max(busyUntilS, fault.atS + fault.forS);
-    return { ...fault, atS: rounded(fault.atS - savedS) };
+    return { ...fault, atS: difference(fault.atS, savedS) };
   });
   const timeLimitS = Math.min(schedule.timeLimitS, Math.ceil(endS(moved) + IDLE_S.last));
   return { ...schedule, faults: moved, timeLimitS };
 }
 
-/** Variants of half the length: of one fault at a time, or of a run without faults. */
+/**
+ * Variants of half the length: of one fault at a time, or of a run without faults. Faults that end together
+ * may share a heal, so they all lose half of the shortest.
+ */
 export function halved(schedule: Schedule): Schedule[] {
   const { faults, timeLimitS } = schedule;
   if (faults.length === 0)
     return timeLimitS > 1 ? [{ ...schedule, timeLimitS: Math.ceil(timeLimitS / 2) }] : [];
-  return faults.flatMap((fault, i) => {
-    const forS = rounded(fault.forS / 2);
-    return forS < SHORTENED_S_MIN ? [] : [compacted(schedule, faults.with(i, { ...fault, forS }))];
+  return [...new Set(faults.map(scheduledEndNs))].flatMap((endNs) => {
+    const ending = faults.filter((fault) => scheduledEndNs(fault) === endNs);
+    const shortestS = Math.min(...ending.map(({ forS }) => forS));
+    const halfS = rounded(shortestS / 2);
+    const shortened = faults.map((fault) =>
+      ending.includes(fault) ? { ...fault, forS: difference(fault.forS, shortestS - halfS) } : fault,
+    );
+    return halfS < SHORTENED_S_MIN ? [] : [compacted(schedule, shortened)];
   });
 }
 
@@ -127,6 +172,11 @@ export function withFewerNodes(schedule: Schedule, all: readonly string[]): Sche
 
 function endS(faults: readonly ScheduledFault[]): number {
   return Math.max(0, ...faults.map(({ atS, forS }) => atS + forS));
+}
+
+/** Rounds off only the floating-point error, so that faults which end together still do. */
+function difference(seconds: number, lessS: number): number {
+  return Math.round((seconds - lessS) * 1e9) / 1e9;
 }
 
 function rounded(seconds: number): number {

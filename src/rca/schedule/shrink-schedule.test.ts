@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import kill from '../../../nemeses/kill.ts';
 import partition from '../../../nemeses/partition/index.ts';
-import type { ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import step from '../../../nemeses/step.ts';
+import { type ScheduledFault, scheduledEndNs } from '../../core/faults/fault-schedule.ts';
 import { faultsOf } from '../../core/faults/faults.ts';
 import { History } from '../../core/history/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import { type Schedule, scheduleOfRun } from './schedule.ts';
+import { halved, type Schedule, scheduleOfRun } from './schedule.ts';
 import { confirmedFaults, type RerunOutcome, type ScheduleInput, shrinkSchedule } from './shrink-schedule.ts';
 
 function fault(name: string, node: string, atS: number, forS: number): ScheduledFault {
@@ -32,6 +33,28 @@ it('a schedule keeps roles, names random victims, omits faults without effect, a
     fault('partition', 'leader', 1, 2.9),
     fault('partition', 'n3', 4, 3),
   ]);
+});
+
+it('a schedule keeps every step fault of a round, with its step, its message and the shared heal', () => {
+  const aim = { nodes: ['api'], step: 'INSERT', at: 'reply' };
+  const ops = [
+    ['reset-step', 3011, aim],
+    ['kill-step', 3024, { ...aim, at: 'request' }],
+    ['stop-steps', 7107, { nodes: [], effect: { count: 1 } }],
+  ] as const;
+  const history = History.of([
+    { type: 'invoke', process: 0, f: 'read', value: null, timeNs: 0 },
+    ...ops.flatMap(([f, ms, value]) =>
+      (['invoke', 'info'] as const).map((type) => ({ type, process: 'nemesis', f, value, timeNs: ms * 1e6 })),
+    ),
+  ]);
+  const scenario = { nodes: 2, timeLimitS: 10 } as Scenario;
+  const schedule = scheduleOfRun({ scenario, history, faults: faultsOf(history, [step]) }, [step]);
+  expect(schedule.faults).toEqual([
+    { ...fault('reset-step', 'api', 3.011, 4.096), texts: { step: 'INSERT', message: 'reply' } },
+    { ...fault('kill-step', 'api', 3.024, 4.083), texts: { step: 'INSERT', message: 'request' } },
+  ]);
+  expect(halved(schedule).map(({ faults }) => faults.map(scheduledEndNs))).toEqual([[3013e6, 3013e6]]);
 });
 
 describe('shrinking a schedule', () => {

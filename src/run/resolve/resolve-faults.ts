@@ -2,7 +2,12 @@
 
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
-import { entryLocation, type FaultSchedule, type ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import {
+  entryLocation,
+  type FaultSchedule,
+  type ScheduledFault,
+  scheduledEndNs,
+} from '../../core/faults/fault-schedule.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { QuietWindows, Scenario } from '../../core/scenario.ts';
@@ -223,14 +228,21 @@ function problemWith(fault: ScheduledFault, nemesis: Nemesis, setting: FaultSett
   return undefined;
 }
 
-/** Healing one partition heals them all, so an overlapping one would end early. */
+/**
+ * Healing one partition heals them all, so an overlapping one would end early. Faults that wait for requests
+ * do not replace each other, so they may share a heal.
+ */
 function checkOverlaps(schedule: FaultSchedule, all: readonly Nemesis[]): void {
   const byTime = schedule.faults.toSorted((a, b) => a.atS - b.atS);
   for (const [i, fault] of byTime.entries()) {
     const nemesis = nemesisFor(fault, all);
     const later = byTime.slice(i + 1).find((other) => nemesisFor(other, all) === nemesis);
-    if (nemesis.endsTogether !== true || later === undefined || later.atS >= fault.atS + fault.forS) continue;
-    const problem = `faults of ${nemesis.name} are healed together, so they must not overlap`;
+    if (nemesis.endsTogether !== true || later === undefined) continue;
+    const endNs = scheduledEndNs(fault);
+    if (Math.round(later.atS * 1e9) >= endNs) continue;
+    if (nemesis.awaitsRequests && scheduledEndNs(later) === endNs) continue;
+    const exception = nemesis.awaitsRequests ? ' unless they end at the same time' : '';
+    const problem = `faults of ${nemesis.name} are healed together, so they must not overlap${exception}`;
     throw malformed(schedule, later, problem);
   }
 }
