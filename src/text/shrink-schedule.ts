@@ -10,6 +10,8 @@ import { duration, plural } from './format.ts';
 
 export interface ScheduleShrinking extends ShrunkSchedule {
   readonly original: Schedule;
+  /** The number of the run's faults that `original` omits because they had no effect. */
+  readonly ineffectiveCount: number;
   readonly failure: Failure;
   readonly cutoff: Cutoff | null;
   /** Path of the schedule file; null if there are no faults. */
@@ -24,7 +26,13 @@ export function scheduleSizeText({ faults, nodes, timeLimitS }: Schedule): strin
   return `${plural(faults.length, 'fault')}, ${plural(nodes, 'node')}, ${duration(1000 * timeLimitS)}`;
 }
 
-export function scheduleSummary({ original, schedule, isComplete, cutoff }: ScheduleShrinking): string {
+export function scheduleSummary(shrinking: ScheduleShrinking): string {
+  const { ineffectiveCount: count } = shrinking;
+  const omitted = `The schedule omits ${plural(count, 'fault')} that had no effect in the original run.`;
+  return count === 0 ? searchSummary(shrinking) : `${searchSummary(shrinking)} ${omitted}`;
+}
+
+function searchSummary({ original, schedule, isComplete, cutoff, runs }: ScheduleShrinking): string {
   const textOf = (each: Schedule) =>
     [
       scheduleSizeText(each),
@@ -34,8 +42,13 @@ export function scheduleSummary({ original, schedule, isComplete, cutoff }: Sche
       ...(schedule.rate === original.rate ? [] : [`${each.rate} operations/s`]),
     ].join(', ');
   const [before, after] = [textOf(original), textOf(schedule)];
-  const result =
-    before === after ? `No schedule smaller than ${before} was found` : `Shrunk to ${after}, from ${before}`;
+  const unchanged =
+    runs === 0
+      ? `No rerun finished, so the run (${before}) is not shrunk`
+      : original.faults.length === 0
+        ? 'The run has no faults to remove, and no smaller run was found to fail reliably'
+        : `No schedule smaller than ${before} was found`;
+  const result = before === after ? unchanged : `Shrunk to ${after}, from ${before}`;
   if (isComplete) return `${result}.`;
   return `${result}; ${cutoff === 'interrupted' ? 'the search was interrupted' : 'the budget ended the search'}.`;
 }

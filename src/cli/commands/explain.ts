@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import { causeOfStored } from '../../engine/explain/original-run.ts';
-import { explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
+import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
 import { canSimulate, type Search, searchSimulator } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
@@ -35,6 +35,8 @@ import { resumeLine, SHRINK_NOTICE, withStartupSpent } from './shrink.ts';
 
 /** Of the budget of a real run, for finding its failure in the simulator. */
 const SEARCH_SHARE = 0.2;
+const RECORDING_NOTICE =
+  'The run has no recorded calls, such as SQL statements. Reruns now record them to find the cause.';
 const NO_SEARCH: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
 
 export const explain: Command = async (options, session) => {
@@ -154,7 +156,14 @@ async function explainReal(
     terminal.print([...paragraph([`The run cannot be repeated here: ${obstacle}`]), reportLine(report)]);
     return outcomeOf(jsonOf({ cause, report, cutoff: null }, request));
   }
-  const rest = { ...request, budgetMs: budget.leftMs, spentMs: 0 };
+  if (cause.steps === undefined && !budget.isOver && (await canRecordCalls(scenario, context)))
+    terminal.print(paragraph([RECORDING_NOTICE]));
+  const onFirstCause = ({ conclusion }: Explained['cause']): void =>
+    terminal.print([
+      ...paragraph(['The recorded calls of a failing rerun show the cause:', ...conclusion]),
+      ...readyLines(report),
+    ]);
+  const rest = { ...request, budgetMs: budget.leftMs, spentMs: 0, onFirstCause };
   const rerun = await explainRealRun(rest, runsDir, context).catch(nullIfOutOfTime);
   if (rerun === null) {
     const explained = { cause, report, cutoff: cutoffOf(context) };
@@ -163,8 +172,9 @@ async function explainReal(
   }
   const { shrinking, cutoff } = rerun;
   terminal.print(paragraph(shrunkScheduleLines(shrinking)));
-  if (shrinking.run !== null) {
-    const heading = 'In a failing rerun of that schedule, which the report now describes:';
+  if (rerun.source !== 'original') {
+    const which = rerun.source === 'rerun' ? 'a failing rerun of that schedule' : 'an earlier failing rerun';
+    const heading = `In ${which}, which the report now describes:`;
     terminal.print([...paragraph([heading, ...rerun.cause.conclusion]), ...timelineLines(rerun.cause), '']);
   }
   const next = [labelled('next', shrinking.reproduce), ...pipeLines(scenario)];

@@ -2,21 +2,37 @@
  * Explains a run on a real deployment: shrinks its schedule by reruns, and compares a failing rerun's logs
  * with those of the passing ones.
  */
+
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { confirmedFaults } from '../../rca/schedule/shrink-schedule.ts';
+import { assemble } from '../../run/assemble.ts';
 import { readRun } from '../../store/stored-run.ts';
+import { traitsOf } from '../../target/kinds.ts';
 import { plural } from '../../text/format.ts';
 import { rateLines, scheduleSummary } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
+import type { RecordedRun } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { type RealShrinking, shrinkRealRun } from '../shrink/real-run.ts';
-import type { ShrinkRequest } from '../shrink.ts';
+import { failureOf, type ShrinkRequest } from '../shrink.ts';
 import { causeOfStored } from './original-run.ts';
+import { type DescribedRun, RerunCauses } from './rerun-causes.ts';
 import { storeCause } from './stored-cause.ts';
+
+const SOURCES = {
+  original: 'the original run',
+  rerun: 'a failing rerun',
+  'earlier-rerun': 'an earlier failing rerun',
+} as const;
 
 export interface ExplainedRealRun extends Omit<Explained, 'shrinking'> {
   readonly shrinking: RealShrinking;
+  /** The run that the cause describes. An earlier rerun may have had a larger schedule. */
+  readonly source: keyof typeof SOURCES;
 }
 
 /** Why the run's deployment cannot be used on this machine; undefined if it can. */
@@ -29,33 +45,65 @@ export async function rerunObstacle(
   return available ? undefined : reason;
 }
 
-/** The cause describes a failing rerun of the smallest schedule, or the original run if none failed. */
+/** Whether the reruns of this scenario are meant to record their calls. */
+export async function canRecordCalls(scenario: Scenario, { catalog }: Context): Promise<boolean> {
+  const { target, capabilities } = await assemble(scenario, catalog);
+  return traitsOf(target.plugin).isExternal && capabilities.includes('net.proxy');
+}
+
+interface RealExplainRequest extends ShrinkRequest {
+  /** Called once, when a rerun shows a cause that the original run does not. The report then has it. */
+  onFirstCause(cause: Explained['cause']): void;
+}
+
+/** The cause describes a failing rerun, if possible of the smallest schedule, or else the original run. */
 export async function explainRealRun(
-  request: ShrinkRequest,
+  { onFirstCause, ...request }: RealExplainRequest,
   runsDir: string,
   context: Context,
 ): Promise<ExplainedRealRun> {
-  const shrinking = await shrinkRealRun({ ...request, recordsCalls: true }, runsDir, context);
-  const { run, logs, failure, cutoff } = shrinking;
-  const described = run === null ? request.stored : readRun(run.dir);
-  const confirmed = run === null ? [] : confirmedFaults(shrinking, run.result.faults);
-  const source = run === null ? 'the original run' : 'a failing rerun';
+  const { stored } = request;
+  const failure = failureOf(stored, request.anomaly);
+  const own = causeOfStored(stored, failure);
+  const causes = new RerunCauses({ cause: own });
+  const onFailing = async (failing: RecordedRun): Promise<void> => {
+    const described = describedRerun(failing, failure);
+    if (!causes.add(described)) return;
+    const cause = { ...described.cause, summary: 'The conclusion comes from the recorded calls of a rerun.' };
+    await storeCause(stored, cause, context, described.rerun);
+    onFirstCause(cause);
+  };
+  const shrinking = await shrinkRealRun({ ...request, recordsCalls: true, onFailing }, runsDir, context);
+  const { run, logs, cutoff } = shrinking;
+  const last: DescribedRun =
+    run === null
+      ? { cause: causeOfStored(stored, failure, logs) }
+      : describedRerun(run, failure, logs, confirmedFaults(shrinking, run.result.faults));
+  const best = causes.best(last);
+  const source = best !== last ? 'earlier-rerun' : run === null ? 'original' : 'rerun';
   const selection =
-    logs.passing.length === 0
+    logs.passing.length === 0 || best !== last
       ? 'its rare log lines near the witness'
       : `log lines that none of ${plural(logs.passing.length, 'passing rerun')} has`;
-  const found = causeOfStored(described, failure, logs, confirmed);
-  const { diagnosis, conclusion } = causeOfStored(request.stored, failure);
-  const isLost = diagnosis !== undefined && isOtherCause(diagnosis, found.diagnosis);
+  const isLost = own.diagnosis !== undefined && isOtherCause(own.diagnosis, best.cause.diagnosis);
   const cause = {
-    ...found,
+    ...best.cause,
     // The last sentence says what the clients saw.
-    ...(isLost && { originalConclusion: conclusion.slice(0, -1) }),
+    ...(isLost && { originalConclusion: own.conclusion.slice(0, -1) }),
     summary: scheduleSummary(shrinking),
-    findings: [...rateLines(shrinking), `The timeline shows ${source}, with ${selection}.`],
+    findings: [...rateLines(shrinking), `The timeline shows ${SOURCES[source]}, with ${selection}.`],
     reproduce: shrinking.reproduce,
   };
-  const shown =
-    run === null ? undefined : { ...run.result, history: described.history, logs: described.logs };
-  return { shrinking, cause, cutoff, report: await storeCause(request.stored, cause, context, shown) };
+  return { shrinking, cause, source, cutoff, report: await storeCause(stored, cause, context, best.rerun) };
+}
+
+function describedRerun(
+  { dir, result }: RecordedRun,
+  failure: Failure,
+  others?: ComparedLogs,
+  confirmed?: readonly FaultRecord[],
+): DescribedRun {
+  const stored = readRun(dir);
+  const rerun = { ...result, history: stored.history, logs: stored.logs };
+  return { cause: causeOfStored(stored, failure, others, confirmed), rerun };
 }

@@ -5,7 +5,7 @@ import { loadMsOf } from '../../core/scenario.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
-import { type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
+import { hadEffect, type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
 import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';
 import { periodOf } from '../../rca/timeline.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
@@ -16,12 +16,12 @@ import { FILES } from '../../store/run-directory.ts';
 import { displayPath, duration } from '../../text/format.ts';
 import { type ScheduleShrinking, scheduleSizeText, scheduleYaml } from '../../text/shrink-schedule.ts';
 import type { RecordedRun } from '../../views/seed.ts';
-import type { Context } from '../context.ts';
+import { type Context, inSeries } from '../context.ts';
 import { nemesesOf } from '../recheck.ts';
 import { failureOf, type ShrinkRequest } from '../shrink.ts';
 import { cutoffOf, TimeBudget } from '../time-budget.ts';
 import { hasLeader } from './has-leader.ts';
-import { Rerunner } from './rerunner.ts';
+import { Rerunner, type RerunRequest } from './rerunner.ts';
 
 /** The rest of the budget is for measuring the result. */
 const SEARCH_SHARE = 0.45;
@@ -32,14 +32,18 @@ export interface RealShrinking extends ScheduleShrinking {
   readonly logs: ComparedLogs;
 }
 
-export async function shrinkRealRun(
-  {
-    stored,
-    anomaly,
-    budgetMs,
-    spentMs = 0,
-    recordsCalls = false,
-  }: ShrinkRequest & { readonly recordsCalls?: boolean },
+type RealShrinkRequest = ShrinkRequest & Pick<RerunRequest, 'recordsCalls' | 'onFailing'>;
+
+export function shrinkRealRun(
+  request: RealShrinkRequest,
+  runsDir: string,
+  context: Context,
+): Promise<RealShrinking> {
+  return inSeries(context, (shared) => shrinkByReruns(request, runsDir, shared));
+}
+
+async function shrinkByReruns(
+  { stored, anomaly, budgetMs, spentMs = 0, recordsCalls = false, onFailing }: RealShrinkRequest,
   runsDir: string,
   context: Context,
 ): Promise<RealShrinking> {
@@ -52,13 +56,17 @@ export async function shrinkRealRun(
   }
   const nemeses = await nemesesOf(scenario, context.catalog);
   const original = scheduleOfRun({ scenario, history, faults }, nemeses);
+  const ineffectiveCount = scenario.schedule ? 0 : faults.filter((fault) => !hadEffect(fault)).length;
   const found = anomaliesLike(failure, results)[0]!;
   const { fromMs, untilMs } = periodOf(history, found);
   const isLed = scenario.nodes > 1 && (await hasLeader(scenario, context.catalog));
   const measure = new TimeBudget(budgetMs - spentMs, context);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
   const scheduleFile = displayPath(path.join(dir, FILES.schedule));
-  const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets, recordsCalls }, context);
+  const reruns = new Rerunner(
+    { stored, failure, runsDir, scheduleFile, budgets, recordsCalls, onFailing },
+    context,
+  );
   const tracker = context.observer.trackShrinking(budgetMs, () => reruns.runs);
   const startMs = performance.now();
   const onSmaller = (schedule: Schedule) => tracker.smaller(scheduleSizeText(schedule));
@@ -80,7 +88,17 @@ export async function shrinkRealRun(
       schedule.faults.length === 0 ? null : writeContained(dir, FILES.schedule, scheduleYaml(schedule));
     const effort = { runs: reruns.runs, wallMs: performance.now() - startMs };
     const cutoff = shrunk.isComplete && !context.signal.aborted ? null : cutoffOf(context);
-    return { ...shrunk, cutoff, original, failure, file, reproduce, ...effort, ...reruns.finish(schedule) };
+    return {
+      ...shrunk,
+      cutoff,
+      original,
+      ineffectiveCount,
+      failure,
+      file,
+      reproduce,
+      ...effort,
+      ...reruns.finish(schedule),
+    };
   } catch (thrown) {
     reruns.finish(null);
     throw thrown;

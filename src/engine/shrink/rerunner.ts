@@ -32,6 +32,8 @@ export interface RerunRequest {
   readonly scheduleFile: string;
   readonly budgets: Readonly<Record<'search' | 'measure', TimeBudget>>;
   readonly recordsCalls?: boolean;
+  /** Receives each rerun that fails in the same way, while its directory exists. */
+  readonly onFailing?: ((run: RecordedRun) => Promise<void>) | undefined;
 }
 
 export class Rerunner implements Reruns {
@@ -83,7 +85,9 @@ export class Rerunner implements Reruns {
       discard(run);
       return 'inconclusive';
     }
-    return this.#record(JSON.stringify(schedule), run);
+    const outcome = this.#record(JSON.stringify(schedule), run);
+    if (outcome === 'fails') await this.#request.onFailing?.(run);
+    return outcome;
   }
 
   /** The original scenario with this schedule. The seed is the same, and with it the sampled settings. */
