@@ -224,7 +224,7 @@ async function planSoak(
     const seedsMax = Math.min(seeds, await overlapLimit(first, workers, context));
     const execution: Execution =
       seedsMax > 1
-        ? { kind: 'overlapping', recording, seedsMax }
+        ? { kind: 'overlapping', recording, seedsMax, isTentative: workers === undefined }
         : { kind: 'recorded', recording, isSeries: seeds > 1 };
     return { subject: { ...subject, jobs: seedsMax }, execution, isGuided };
   }

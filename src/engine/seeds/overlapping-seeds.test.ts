@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { quietContext } from '../context.ts';
 import { OverlappingSeeds } from './overlapping-seeds.ts';
 
-function playedSoak() {
+function playedSoak(isTentative = false) {
   const runsDir = mkdtempSync(path.join(tmpdir(), 'overlap-'));
   vi.useFakeTimers();
   onTestFinished(() => {
@@ -29,7 +29,7 @@ function playedSoak() {
       return result?.valid !== true;
     },
   };
-  const overlap = { seedsMax: 3, run, freeBytes: () => machine.freeBytes };
+  const overlap = { seedsMax: 3, isTentative, run, freeBytes: () => machine.freeBytes };
   const done = new OverlappingSeeds(loop, overlap, quietContext()).run();
   const wait = () => vi.advanceTimersByTimeAsync(5000);
   async function begin(...numbers) {
@@ -38,10 +38,14 @@ function playedSoak() {
       await wait();
     }
   }
-  function end(seed, valid) {
+  function end(seed, valid, egress) {
     const dir = path.join(runsDir, `seed${seed}`);
     mkdirSync(dir, { recursive: true });
-    seeds[seed].resolve(valid instanceof Error ? { error: valid } : { result: { valid }, run: { dir } });
+    seeds[seed].resolve(
+      valid instanceof Error
+        ? { error: valid }
+        : { result: { valid }, run: { dir, result: { evidence: { egress } } } },
+    );
     return wait();
   }
   return { runsDir, machine, deadline, started, delivered, seeds, done, wait, begin, end };
@@ -70,6 +74,18 @@ it.each([{ isSaturated: true }, { freeBytes: 70 }])('adds no seed on a machine w
   expect(started).toEqual([0]);
   await end(0, true);
   expect(started).toEqual([0, 1]);
+});
+
+it.each([
+  ['allowed', [0, 1]],
+  ['blocked', [0, 1, 2, 3]],
+])('by default, after an outside connection was %s, starts the seeds %j', async (outcome, expected) => {
+  const { started, begin, end } = playedSoak(true);
+  await begin(0);
+  expect(started).toEqual([0]);
+  await end(0, true, { gaps: [], destinations: [{ outcome }] });
+  await begin(1);
+  expect(started).toEqual(expected);
 });
 
 it('a failure cancels the other seeds, and becomes the latest run', async () => {

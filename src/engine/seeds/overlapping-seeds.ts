@@ -7,9 +7,11 @@
  *   seed 2           start | load | extended recovery . . . . . .
  *   seed 3                   start | load | recovery
  */
+
 import { freemem } from 'node:os';
 import path from 'node:path';
 import { assert } from '../../core/errors.ts';
+import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import { lackingCapabilities } from '../../run/lacking-capabilities.ts';
 import type { Progress } from '../../run.ts';
 import { linkLatest, removeRun } from '../../store/run-directory.ts';
@@ -35,6 +37,8 @@ interface Flight<Job> {
 
 export interface Overlap<Job> {
   readonly seedsMax: number;
+  /** The user has not asked for the overlap, so a seed must first show that the project is self-contained. */
+  readonly isTentative?: boolean;
   /** Never rejects. */
   run(job: Job, context: Context): Promise<SeedOutcome>;
   readonly freeBytes?: () => number;
@@ -56,6 +60,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
   #idleFreeBytes = 0;
   /** The most memory that the seeds in flight have used on average. */
   #seedBytes = 0;
+  #mustProbe: boolean;
   #isStopped = false;
   #latestDir: string | undefined;
 
@@ -66,6 +71,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
     this.#jobs = loop.jobs[Symbol.iterator]();
     this.#freeBytes = overlap.freeBytes ?? freemem;
     this.#seedsMax = overlap.seedsMax;
+    this.#mustProbe = overlap.isTentative === true;
   }
 
   /** Delivers the outcomes as the seeds finish. No cluster outlives the call. */
@@ -101,7 +107,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
   #hasRoom(): boolean {
     const flights = [...this.#flights.keys()];
     if (flights.length === 0) return true;
-    if (flights.length >= this.#seedsMax) return false;
+    if (this.#mustProbe || flights.length >= this.#seedsMax) return false;
     const loaded = flights.flatMap(({ progress }) => progress ?? []);
     // Only a seed under load measures the machine. The first one has also built what the others share.
     if (loaded.length === 0 || flights.length - loaded.length >= STARTS_MAX) return false;
@@ -167,12 +173,26 @@ export class OverlappingSeeds<Job extends SeedJob> {
       this.#postpone(flight);
       return;
     }
+    if (this.#overlap.isTentative && flight.progress !== undefined && success?.run !== undefined)
+      this.#checkEgress(success.run.result.evidence?.egress);
     this.#latestDir = success?.run?.dir ?? this.#latestDir;
     this.#loop.tracker?.add(success?.result ?? null);
     if (!this.#loop.onOutcome(outcome, flight.job)) return;
     this.#isStopped = true;
     // After an error, the seeds in flight may still find a failure.
     if (success !== undefined) this.#cancelled.abort();
+  }
+
+  /** Seeds that shared a hosted database would see each other's writes, and report them as anomalies. */
+  #checkEgress(egress: EgressEvidence | undefined): void {
+    this.#mustProbe = false;
+    if (egress === undefined || this.#seedsMax === 1) return;
+    if (egress.gaps.length === 0 && egress.destinations.every(({ outcome }) => outcome === 'blocked')) return;
+    this.#seedsMax = 1;
+    this.#context.observer.note(
+      'faultline: the seeds run one at a time, because they may share a service outside the project; ' +
+        '--jobs N overlaps them anyway',
+    );
   }
 
   #postpone({ job, seed, neighborCount }: Flight<Job>): void {

@@ -74,7 +74,12 @@ export type Execution =
   /** One at a time in this process, each with a run directory. See `inSeries` for `isSeries`. */
   | { readonly kind: 'recorded'; readonly recording: Recording; readonly isSeries?: boolean }
   /** Real seeds side by side in this process, each with a run directory. Outcomes come in any order. */
-  | { readonly kind: 'overlapping'; readonly recording: Recording; readonly seedsMax: number }
+  | {
+      readonly kind: 'overlapping';
+      readonly recording: Recording;
+      readonly seedsMax: number;
+      readonly isTentative: boolean;
+    }
   /** One at a time in this process. */
   | { readonly kind: 'inline' }
   /**
@@ -150,7 +155,7 @@ async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: C
 
 function runOverlapping<Job extends SeedJob>(
   loop: SeedLoop<Job>,
-  { recording, seedsMax }: Extract<Execution, { kind: 'overlapping' }>,
+  { recording, seedsMax, isTentative }: Extract<Execution, { kind: 'overlapping' }>,
   context: Context,
 ): Promise<void> {
   const { clock, catalog } = context;
@@ -162,7 +167,7 @@ function runOverlapping<Job extends SeedJob>(
     );
   };
   const runAll = (shared: Context): Promise<void> =>
-    new OverlappingSeeds(loop, { seedsMax, run }, shared).run();
+    new OverlappingSeeds(loop, { seedsMax, isTentative, run }, shared).run();
   return inSeries(context, runAll, new RunSeries(true));
 }
 
