@@ -126,7 +126,10 @@ function operationRows(history: History, op: number): DiagramRow[] {
   const { type, value, error } = history.op(end);
   const node = history.nodeOf(end);
   const result = row('result', end, `${type} ${error ?? JSON.stringify(value ?? null)}`);
-  return [invocation, { ...result, ...(node !== undefined && { node }) }];
+  return [
+    invocation,
+    { ...result, ...(node !== undefined && { node }), ...(type === 'info' && { isIndeterminate: true }) },
+  ];
 }
 
 function messageRow({ id, timeNs, at, to, body = '' }: Send, receipts: readonly MessageEvent[]): DiagramRow {

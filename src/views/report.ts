@@ -134,6 +134,8 @@ export interface DiagramRow {
   readonly arrivesMs?: number;
   /** For a result: the node that served the operation. */
   readonly node?: string;
+  /** For a result: the outcome is unknown, so the node may not have responded. */
+  readonly isIndeterminate?: true;
   /** The message was lost, or blocked by a fault. */
   readonly isStopped?: true;
   /** The nodes that are under a fault from here on, and those that are down. */

@@ -56,6 +56,8 @@ export interface Step {
   readonly isHeal?: true;
   /** The history index of the invocation that caused it. */
   readonly operation?: number | undefined;
+  /** Of an operation and its result: the operation's function, such as `read`. */
+  readonly f?: string;
   /** An operation of the anomaly has caused it, or it is a worker's step with the id of such an operation. */
   readonly isWitness?: true;
   /** The step has no known part in the anomaly, and is shown only on request, as routine steps are. */

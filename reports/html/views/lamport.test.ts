@@ -69,7 +69,7 @@ it('draws messages and responses as arrows, but no response for a timeout', () =
   const rows: DiagramRow[] = [
     { kind: 'message', atMs: 1, arrivesMs: 3, lanes: ['n1', 'n2'], text: 'append' },
     { ...row('result', 4, 'client 4', 'ok 1'), node: 'n2' },
-    { ...row('result', 5, 'client 4', 'info null'), node: 'n2' },
+    { ...row('result', 5, 'client 4', 'info null'), node: 'n2', isIndeterminate: true },
   ];
   const view = lamportView({ lanes: ['client 4', 'n1', 'n2'], leftOut: 0, rows });
   const arrows = view.rows.map(({ strokes }) => strokes.find(({ name }) => name.startsWith('arrow'))?.path);

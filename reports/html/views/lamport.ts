@@ -154,9 +154,8 @@ class Column {
   }
 
   /** An arrow from the serving node to the client. An indeterminate operation may have had no response. */
-  #response({ kind, lanes, node, text }: DiagramRow) {
-    if (kind !== 'result' || node === undefined || !this.#lanes.includes(node) || text.startsWith('info'))
-      return [];
+  #response({ kind, lanes, node, isIndeterminate }: DiagramRow) {
+    if (kind !== 'result' || node === undefined || !this.#lanes.includes(node) || isIndeterminate) return [];
     const [from, to] = [node, lanes[0]!].map((lane) => middleOf(this.#lanes.indexOf(lane)));
     return [{ name: 'arrow response', path: arrowPath(from!, to!) }];
   }

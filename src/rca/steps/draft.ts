@@ -1,5 +1,6 @@
 /** A step while the list is being built. */
 import type { CallStack } from '../../core/program-action.ts';
+import type { Call } from '../../protocols/call.ts';
 import type { Step } from '../../views/steps.ts';
 
 export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes' | 'laterResponse'> {
@@ -11,6 +12,8 @@ export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes' | 'laterRes
   readonly laterResponse?: string;
   /** Of a timely response, which is routine if its request is. */
   readonly requestOrder?: number;
+  /** Of a decoded request or response. */
+  readonly call?: Call;
   /** The step is an attempt to connect. */
   readonly isConnect?: true;
   /** Of a receipt, whose only lane is the recipient. */

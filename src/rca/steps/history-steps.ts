@@ -90,7 +90,11 @@ export class HistorySteps {
       requests.length === 1 ? requests[0]!.to : history.nodeOf(completion === NONE ? index : completion);
     const lanes = [processLane(history.processAt(index)), ...(node === undefined ? [] : [node])];
     const title = invocationTextAt(history, index, valueText);
-    const common = { operation: index, ...(witness.has(index) && { isWitness: true as const }) };
+    const common = {
+      operation: index,
+      f: history.fAt(index),
+      ...(witness.has(index) && { isWitness: true as const }),
+    };
     const only = requests.length === 1 ? requests[0] : undefined;
     if (only !== undefined) this.absorbed.add(only);
     const request = only && { body: messageText(only), notes: fateOf(only), stack: only.stack };

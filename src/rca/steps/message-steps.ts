@@ -65,6 +65,7 @@ function sentStep(message: Message): Draft {
     receivedMs: received === undefined ? null : received.timeNs / 1e6,
     stack,
     operation: (request ?? message).operation,
+    ...(message.call && { call: message.call }),
     ...(message.role === 'connect' && { isConnect: true }),
     ...(message.role === 'data' && message.isHandshake && { isRoutine: true }),
     ...(response && { laterResponse: messageText(response) }),
@@ -95,14 +96,14 @@ function receipts(message: Message): Draft[] {
 }
 
 export function fateOf(message: Message): string[] {
-  const { role, from, to, received, wasDropped, closing, response } = message;
+  const { role, from, received, wasDropped, closing, response } = message;
   const closed = closing === undefined ? [] : [closedText(from, closing.error, closing.timeNs)];
   if (role === 'connect') return [...(wasDropped ? ['packets dropped'] : []), ...closed];
   if (message.isCutOff && !wasDropped && closing?.error === undefined && received === undefined)
     return ['in flight at the end of the run'];
   if (received === undefined)
     return [
-      wasDropped ? `dropped, never received by ${to}` : `never received by ${to}`,
+      wasDropped ? 'dropped, never received' : 'never received',
       ...(role === 'response' ? [] : closed),
     ];
   const late = isLate(message)

@@ -245,7 +245,8 @@ function finished(
   const steps = drafts
     .filter((draft) => kept.has(draft))
     .map((draft): Step => {
-      const { order, laterResponse, requestOrder, isConnect, sender, stack, notes, body, ...step } = draft;
+      const { order, laterResponse, requestOrder, call, isConnect, sender, stack, notes, body, ...step } =
+        draft;
       const source = stack.length > 0 && { stack: stack.map(indexOf), site: siteOf(draft) };
       const later = step.emphasis && step.response === undefined && laterResponse && { laterResponse };
       return { ...step, ...later, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };

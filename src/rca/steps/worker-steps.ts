@@ -3,14 +3,14 @@
  * queue has no causal link to the request that the simulator could see, so only the data connects them.
  */
 import { type History, NONE } from '../../core/history/history.ts';
-import type { Draft } from './draft.ts';
+import type { Call, RedisValue } from '../../protocols/call.ts';
+import { redisValueText, sqlReplyText, sqlRequestText } from './call-text.ts';
+import { type Draft, textOf } from './draft.ts';
 
 /** A shorter id is also a common count or term, so it must be in a position where an id is expected. */
 const DISTINCTIVE_LENGTH = 4;
-const SESSION = /^\[\d+\]/;
-const BEGIN = /^\[\d+\] (BEGIN|START)\b/i;
-const END = /^\[\d+\] (COMMIT|ROLLBACK|END)\b/i;
-const COMMAND = /^[a-z]+$/i;
+/** The last argument of these Redis commands is an element of a collection. */
+const ELEMENT_WRITE = /PUSH|ADD|REM/;
 
 export function workerSteps(
   steps: readonly Draft[],
@@ -31,8 +31,9 @@ export function workerSteps(
     const hasId = idTest(id);
     for (const step of candidates) if (step.atMs >= msAt(history, invocation) && hasId(step)) found.add(step);
   }
-  for (const transaction of transactionsOf(candidates))
-    if (transaction.some((step) => found.has(step))) for (const step of transaction) found.add(step);
+  const transactions = new Set([...found].flatMap(({ call }) => call?.transaction ?? []));
+  for (const step of candidates)
+    if (step.call?.transaction !== undefined && transactions.has(step.call.transaction)) found.add(step);
   const requests = new Set([...found].map(({ order }) => order));
   return new Set([...found, ...candidates.filter(({ requestOrder }) => requests.has(requestOrder ?? -1))]);
 }
@@ -56,30 +57,29 @@ function idTest(id: string): (step: Draft) => boolean {
   const anywhere = new RegExp(`(?<![\\w.$])${whole}`);
   // `"orderId":7`, `id=7`, `/orders/7` and `order:7`
   const named = new RegExp(`(?:(?:\\bid|_id|Id)\\\\?"?(?::| ?= ?)\\\\?["']?|[a-z][/:])${whole}`);
-  const parameter = new RegExp(`\\[(?:[^\\]]*, )?${whole}[^\\]]*\\]$`);
-  const column = new RegExp(`(?:\\(|, )${whole}`);
-  // `LPUSH done 7`, and `RPOP jobs ⇒ 7`
-  const lastArgument = new RegExp(`(?:^| )${whole}\\]?$`);
-  return ({ title, body = '', response, laterResponse }) => {
-    const result = response ?? laterResponse ?? '';
-    const text = `${title.replace(SESSION, '')} ${body} ${result}`;
-    if ((id.length >= DISTINCTIVE_LENGTH ? anywhere : named).test(text)) return true;
-    if (SESSION.test(title)) return parameter.test(body) || column.test(result);
-    if (!COMMAND.test(title) || result === '') return false;
-    if (/pop|move/i.test(title)) return lastArgument.test(result);
-    return /push|add|rem/i.test(title) && lastArgument.test(body);
-  };
+  const mention = id.length >= DISTINCTIVE_LENGTH ? anywhere : named;
+  return (step) =>
+    mention.test(searchedText(step)) ||
+    (step.call !== undefined && itemValues(step.call).some((value) => redisValueText(value) === id));
 }
 
-/** The statements of each SQL transaction. */
-function transactionsOf(steps: readonly Draft[]): Draft[][] {
-  const all: Draft[][] = [];
-  const open = new Map<string, Draft[]>();
-  for (const step of steps) {
-    const session = `${step.lanes} ${SESSION.exec(step.title)?.[0]}`;
-    if (BEGIN.test(step.title)) all.push(open.set(session, []).get(session)!);
-    open.get(session)?.push(step);
-    if (END.test(step.title)) open.delete(session);
-  }
-  return all;
+/** The title of a SQL step has the id of its session, which is none of the application's data. */
+function searchedText({ call, title, body = '', response, laterResponse = '' }: Draft): string {
+  return call !== undefined && isSql(call)
+    ? `${sqlRequestText(call)} ${sqlReplyText(call)}`
+    : textOf({ title, body, response: response ?? laterResponse });
+}
+
+function isSql({ protocol }: Call): boolean {
+  return protocol === 'postgres' || protocol === 'mysql';
+}
+
+/** The values of a call that may be the id of an item. A count or a timeout is none of them. */
+function itemValues(call: Call): readonly RedisValue[] {
+  const { protocol, command, parameters, facts, outcome } = call;
+  if (isSql(call))
+    return [...parameters, ...(outcome?.results ?? []).flatMap(({ rows = [] }) => rows.flat())];
+  if (protocol !== 'redis' || outcome === undefined) return [];
+  if (facts.change === 'takes') return [outcome.value ?? null].flat().slice(-1);
+  return ELEMENT_WRITE.test(command) ? parameters.slice(-1) : [];
 }

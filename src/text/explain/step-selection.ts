@@ -24,9 +24,7 @@ const SHAPE_LENGTH = 40;
 
 /** In the order of the steps. */
 export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => number): StepRow[] {
-  const rows = mergedRows(
-    steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded).map(withoutRecipient),
-  );
+  const rows = mergedRows(steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded));
   const surplus = surplusOfWitness(rows);
   const counts = new Map<string, number>();
   // The anomaly is at the end, and of many attempts the last one has usually succeeded.
@@ -57,10 +55,9 @@ function surplusOfWitness(rows: readonly StepRow[]): ReadonlySet<StepRow> {
     ({ step }) => step.isWitness && (step.kind === 'operation' || step.kind === 'result'),
   );
   if (own.length < LONG_WITNESS.rowsMin) return new Set();
-  const functionOf = ({ step }: StepRow): string => step.title.split(/\W/)[0]!;
   return new Set(
-    [...new Set(own.map(functionOf))].flatMap((f) =>
-      own.filter((row) => functionOf(row) === f).slice(0, -LONG_WITNESS.rowsPerFunction),
+    [...new Set(own.map(({ step }) => step.f))].flatMap((f) =>
+      own.filter(({ step }) => step.f === f).slice(0, -LONG_WITNESS.rowsPerFunction),
     ),
   );
 }
@@ -85,12 +82,6 @@ function rankOf(step: Step, repetition: number): number {
   const isOpaque = kind === 'file' && body === undefined;
   if (mishap) return (isWitness ? 1 : 3) + 2 * repetition;
   return (isWitness ? 2 : isDecisive ? 3 : 4) + (isOpaque ? 2 : 0) + 2 * repetition;
-}
-
-/** The line names the recipient already, and the notes of a dropped broadcast then are equal. */
-function withoutRecipient(step: Step): Step {
-  const named = `never received by ${step.lanes[1]}`;
-  return { ...step, notes: (step.notes ?? []).map((note) => note.replace(named, 'never received')) };
 }
 
 function mergedRows(steps: readonly Step[]): StepRow[] {

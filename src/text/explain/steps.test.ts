@@ -36,6 +36,7 @@ it('keeps the crash and both reads among the hundreds of adds of a witness', () 
     atMs,
     lanes: ['process 0', 'n1'],
     title,
+    f: title.split(' ')[0],
     isWitness: true,
   });
   const lines = linesOf([
