@@ -174,7 +174,7 @@ export interface ServerTarget<Description extends ClientDescription = never>
   readonly readClock?: (node: ServerNode) => Promise<number>;
   /**
    * A minority of the nodes may restart with an empty data directory without losing acknowledged data.
-   * Enables the `lost-disk` nemesis in the simulator.
+   * Enables the `lost-disk` nemesis.
    */
   readonly survivesLostDisks?: boolean;
   /**

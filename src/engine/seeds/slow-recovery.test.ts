@@ -18,6 +18,8 @@ it.each([
   [{ nemeses: ['kill'], pace: 'brief' }, [130]],
   [{ nemeses: ['kill'] }, []],
   [{ target: 'raft', nemeses: ['power'] }, []],
+  [{ target: 'raft', on: 'local', nemeses: ['kill'] }, [20, 30]],
+  [{ target: 'raft', on: 'local', nemeses: [] }, []],
 ])('the longer recovery periods under %j are %j', async (input, periods) => {
   const scenario = await resolveScenario({ target: SERVER, on: 'sim', ...input }, catalog);
   expect((await longerRecoveries(scenario, catalog)).map(({ recoveryS }) => recoveryS)).toEqual(periods);

@@ -30,6 +30,8 @@ const BACKOFF_RECOVERIES = [
   { intervalS: VERY_LONG_LOAD.nemesisIntervalS, recoveryS: 130 },
   { intervalS: LONG_LOAD.nemesisIntervalS, recoveryS: 30 },
 ] as const;
+/** A real recovery also depends on the machine, whose disk or cores may be busy with other work. */
+const REAL_RECOVERY_S = 30;
 /** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
 const FIRST_STEP_S = 20;
 /** Real time is expensive, so a real run is checked more often. */
@@ -67,7 +69,8 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.
   const mayBeSlow = scenario.pace !== undefined || (await isShortSeed(scenario, catalog));
   if (isServer(target) && (isSilent || mayBeSlow)) return SILENT_RECOVERY_S;
-  return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
+  const backoff = BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS);
+  return backoff?.recoveryS ?? (isSimulated(scenario) ? 0 : REAL_RECOVERY_S);
 }
 
 /**
