@@ -159,6 +159,18 @@ it('traces an exit to a broken connection only if it follows at once', () => {
   expect(explained(1e9)).toBe('');
 });
 
+it('does not blame an exit on a connection that the exit has closed', () => {
+  const run = new ScriptedRun();
+  const poll = run.task('worker').send('db', 'SELECT id FROM jobs');
+  poll.deliver();
+  run.task('worker').loseReply('db', 'DELETE FROM jobs WHERE id = 7', 'DELETE 1');
+  poll.abandon();
+  run.kill('worker', { kind: 'exited' });
+  const conclusion = run.explain('node-exit', { node: 'worker' });
+  expect(conclusion).toContain('DELETE FROM jobs');
+  expect(conclusion).not.toContain('SELECT');
+});
+
 it('names the call at which a worker has hung since it read the job', () => {
   const run = new ScriptedRun();
   run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();

@@ -20,8 +20,10 @@ export function handled(run: Recording, exit: Crash): Diagnosis | undefined {
       isBroken(each),
   );
   const rejected = run.callsOf(node, -1, at).findLast((call) => call.isRejected && isRecent(call.confirmed));
+  // A node that exits closes its own connections, so such an end counts only if nothing else has happened.
+  const external = broken.filter(({ ending }) => ending !== 'abandoned');
   const inputs = [
-    ...broken.map((each) => breakEvent(run, each)),
+    ...(external.length > 0 || rejected ? external : broken).map((each) => breakEvent(run, each)),
     ...(rejected ? [callEvent(run, rejected)] : []),
   ];
   const last = inputs.sort((a, b) => a.at - b.at).at(-1);

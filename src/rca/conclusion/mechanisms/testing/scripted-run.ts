@@ -116,6 +116,7 @@ class Task {
     return {
       deliver: this.#transmit(node, peer, out, protocol.request(text), line),
       answer: (reply) => this.#transmit(peer, node, back, protocol.reply(reply, isInTransaction)),
+      abandon: () => this.#add(node, { kind: 'close', ...out }),
       reset: () => {
         this.#add(node, { kind: 'close', ...out, error: 'ECONNRESET' });
         this.#connections.delete(peer);
