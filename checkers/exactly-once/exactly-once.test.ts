@@ -27,6 +27,15 @@ const effects = (output: unknown, fromMs: number, more: Partial<OpSpec> = {}): O
 });
 
 describe('exactly-once', () => {
+  it('counts repeated effects if they are allowed, and still finds a lost one', () => {
+    const checkLedger = (ledger) =>
+      plugin
+        .create({ duplicates: true })
+        .check(historyOf([submit(1, 0), submit(2, 10), effects(ledger, 20)]), contextOf());
+    expect(checkLedger([1, 2, 2])).toMatchObject({ valid: true, stats: { duplicates: 1 } });
+    expect(checkLedger([2, 2]).anomalies.map(({ type }) => type)).toEqual(['lost-effect']);
+  });
+
   it('is valid when each acknowledged id took effect once, and the others at most once', () => {
     const specs = [
       submit('a', 0),

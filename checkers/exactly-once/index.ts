@@ -12,6 +12,8 @@
  *
  * Every ledger read is checked against the submissions made by then. Only the last read detects losses: it
  * must contain everything acknowledged before it.
+ *
+ * With the option `duplicates`, the system promises only at-least-once delivery, as most job queues do.
  */
 
 import {
@@ -20,6 +22,7 @@ import {
   type Checker,
   type CheckerPlugin,
   type CheckResult,
+  configurable,
   type Examined,
   type History,
   TRAITS,
@@ -29,7 +32,7 @@ import { clientFs } from '../lib/client-ops.ts';
 import { keyPrefix } from '../lib/describe-op.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { booleanOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { isMalformed } from './entries.ts';
 import { LedgerChecker } from './ledger-checker.ts';
@@ -45,12 +48,22 @@ const ANOMALY_TRAITS: AnomalyTable = {
   'stale-effect': TRAITS.inconsistent,
 };
 
-export function exactlyOnce(): Checker {
+/** Options of `exactlyOnce`. */
+export interface ExactlyOnceOptions {
+  /** A submission may take effect more than once. The result counts how many did. Default: false. */
+  readonly duplicates?: boolean;
+}
+
+export function exactlyOnce(options: ExactlyOnceOptions = {}): Checker {
+  const { duplicates = false } = options;
   return {
     name: NAME,
     anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['lost-effect'],
-    check: skippingMalformed(isMalformed, check),
+    ...configurable(exactlyOnce, options),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, duplicates, skipped),
+    ),
   };
 }
 
@@ -59,14 +72,16 @@ const plugin: CheckerPlugin = {
   summary: 'every acknowledged submission takes effect exactly once, and failed ones never do',
   anomalies: {
     'lost-effect': 'An acknowledged submission has no effect in the final ledger.',
-    'duplicated-effect': 'A submission took effect more than once.',
+    'duplicated-effect': 'A submission took effect more than once; allowed with the option `duplicates`.',
     'aborted-effect': 'A submission took effect, although all attempts had failed.',
     'unexpected-effect': 'An id took effect before it was submitted.',
     'stale-effect': 'An effect was accepted with an older fencing token than one before it.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
-    return exactlyOnce();
+    onlyOptions(NAME, options, ['duplicates']);
+    return exactlyOnce({
+      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, fallback: false }),
+    });
   },
   suggest(history) {
     const fs = clientFs(history);
@@ -76,27 +91,38 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, { realtime = true }: CheckContext, skipped: Skipped): CheckResult {
+function check(
+  history: History,
+  { realtime = true }: CheckContext,
+  allowsDuplicates: boolean,
+  skipped: Skipped,
+): CheckResult {
   const ledgers = ledgersOf(history);
   if (typeof ledgers === 'string') return unknownResult(NAME, ledgers);
   const findings = new Findings(ANOMALY_TRAITS);
   const unknownReasons: string[] = [];
   const tally = { ledgers: ledgers.length, submitted: 0, acknowledged: 0, effects: 0, recovered: 0 };
+  let duplicates = 0;
   for (const ledger of ledgers) {
-    const checker = new LedgerChecker({ history, ledger, findings, realtime });
+    const checker = new LedgerChecker({ history, ledger, findings, realtime, allowsDuplicates });
     const inputError = checker.checkReads();
     if (inputError !== undefined) return unknownResult(NAME, inputError);
     tally.submitted += ledger.ids.size;
     tally.acknowledged += checker.acknowledged;
     tally.effects += checker.effects;
     tally.recovered += checker.recovered;
+    duplicates += checker.duplicates;
     const last = ledger.reads.at(-1);
     // The final read was malformed, and may have shown the effects that this one lacks.
     if (last !== undefined && skipped.follows(last)) continue;
     const unknownReason = unknownReasonOf(ledger, checker.checkLosses(), realtime);
     if (unknownReason !== undefined) unknownReasons.push(unknownReason);
   }
-  return conclusion({ findings, unknownReasons, tally });
+  return conclusion({
+    findings,
+    unknownReasons,
+    tally: { ...tally, ...(allowsDuplicates && { duplicates }) },
+  });
 }
 
 /** Why losses cannot be determined. `late`: submissions acknowledged after the last read was invoked. */
@@ -114,12 +140,12 @@ interface Conclusion {
   readonly unknownReasons: readonly string[];
   readonly tally: Readonly<
     Record<'ledgers' | 'submitted' | 'acknowledged' | 'effects' | 'recovered', number>
-  >;
+  > & { readonly duplicates?: number };
 }
 
 function conclusion({ findings, unknownReasons, tally }: Conclusion): CheckResult {
   const stats = { ...tally };
-  const { acknowledged, submitted, recovered, ledgers } = tally;
+  const { acknowledged, submitted, recovered, ledgers, duplicates = 0 } = tally;
   const scope = `${counted(acknowledged, 'submission')} acknowledged`;
   const examined: Examined = {
     count: acknowledged,
@@ -135,6 +161,7 @@ function conclusion({ findings, unknownReasons, tally }: Conclusion): CheckResul
   }
   const open = submitted - acknowledged;
   const also = open === 0 ? '' : `; of ${open} more that may have taken effect, ${recovered} did`;
-  const summary = `${scope}: each took effect once${also}`;
+  const times = duplicates === 0 ? ' once' : `, ${duplicates} more than once, which is allowed`;
+  const summary = `${scope}: each took effect${times}${also}`;
   return validResult({ checker: NAME, summary, stats, examined });
 }

@@ -10,6 +10,7 @@ export interface LedgerCheckerInput {
   readonly ledger: Ledger;
   readonly findings: Findings;
   readonly realtime: boolean;
+  readonly allowsDuplicates: boolean;
 }
 
 export class LedgerChecker {
@@ -31,6 +32,11 @@ export class LedgerChecker {
 
   get acknowledged(): number {
     return this.#input.ledger.okAttempt.filter((index) => index !== NONE).length;
+  }
+
+  /** The number of submitted ids that the last ledger has more than once. */
+  get duplicates(): number {
+    return this.#counts.filter((count) => count > 1).length;
   }
 
   /** Checks the contents of each ledger read. Returns an error message if one cannot be checked. */
@@ -80,7 +86,7 @@ export class LedgerChecker {
 
   #checkUnknownId({ read, id, count }: { read: number; id: EffectId; count: number }): void {
     this.#report('unexpected-effect', id, () => this.#explain.unexpected({ read, id, submit: NONE }));
-    if (count > 1) this.#report('duplicated-effect', id, () => this.#explain.duplicated({ read, id, count }));
+    this.#checkCount(read, id, count);
   }
 
   #checkEffect({ read, code, count }: { read: number; code: number; count: number }): void {
@@ -96,7 +102,12 @@ export class LedgerChecker {
       const submit = attempt === NONE ? failed : attempt;
       this.#report('unexpected-effect', id, () => this.#explain.unexpected({ read, id, submit }));
     }
-    if (count > 1) this.#report('duplicated-effect', id, () => this.#explain.duplicated({ read, id, count }));
+    this.#checkCount(read, id, count);
+  }
+
+  #checkCount(read: number, id: EffectId, count: number): void {
+    if (count > 1 && !this.#input.allowsDuplicates)
+      this.#report('duplicated-effect', id, () => this.#explain.duplicated({ read, id, count }));
   }
 
   /** Checks the last ledger for missing effects. Returns how many were acknowledged too late to check. */

@@ -33,7 +33,7 @@ export { type CounterOptions, counter } from '../../checkers/counter/index.ts';
 export { type CrdtOptions, crdt } from '../../checkers/crdt/index.ts';
 export { echo } from '../../checkers/echo.ts';
 export { type EstimatesOptions, estimates } from '../../checkers/estimates.ts';
-export { exactlyOnce } from '../../checkers/exactly-once/index.ts';
+export { type ExactlyOnceOptions, exactlyOnce } from '../../checkers/exactly-once/index.ts';
 export { type FairShareOptions, fairShare } from '../../checkers/fair-share/index.ts';
 export { type GoodputOptions, goodput } from '../../checkers/goodput.ts';
 export { type GracefulShutdownOptions, gracefulShutdown } from '../../checkers/graceful-shutdown.ts';

@@ -142,7 +142,7 @@ const BROKERS = {
 const wait = v.optional(duration('at least 0'));
 const OPTIONS: Readonly<Record<string, v.ObjectEntries>> = {
   queue: { ...BROKERS, wait, atLeastOnce: v.optional(flag) },
-  effects: { wait, settle: wait },
+  effects: { wait, settle: wait, atLeastOnce: v.optional(flag) },
 };
 
 const HEADER_NAME = 'the name of a header, such as Idempotency-Key';

@@ -206,7 +206,7 @@ export interface ClientDescription {
   readonly wait?: Duration;
   /** How long the effects must stay unchanged before they are final. Default: 1 s. */
   readonly settle?: Duration;
-  /** A queue may deliver a value again. Default: true for AMQP and for MQTT with QoS 1. */
+  /** A value may be delivered, or take effect, again. Default: true for AMQP and for MQTT with QoS 1. */
   readonly atLeastOnce?: boolean;
   /** False skips the sequential run that checks this description. */
   readonly check?: boolean;

@@ -116,7 +116,8 @@ async function set(dialogue: Dialogue, keys: readonly number[]): Promise<void> {
   await dialogue.read(read, both);
   await dialogue.write({ ...add, value: 0 }, REPEATED);
   const hint = () =>
-    `${REPEATS}, so "add" must ignore an existing element, or "read" must return each only once`;
+    `${REPEATS}, so "add" must ignore an existing element, or "read" must return each only once; ` +
+    'to test a plain append, describe the workload "effects" with "atLeastOnce: true"';
   await dialogue.read(read, { ...both, hint });
   await longList(dialogue, add, read);
 }
