@@ -72,6 +72,13 @@ it('says why it passes despite errors', () => {
   expect(summaryOf([thrown('boom')])).toContain('too few to fail this check: 1 × boom');
 });
 
+it('warns if most operations end with a known error', () => {
+  const check = (count) =>
+    clientErrors().check(historyOf([...Array(20 - count).fill(OK), ...down(count)]), contextOf());
+  expect(check(15)).toMatchObject({ valid: true, warnings: [expect.stringContaining('little was tested')] });
+  expect(check(9).warnings).toBeUndefined();
+});
+
 const refused = (count) => Array(count).fill({ type: 'info', error: 'unauthenticated', message: 'log in' });
 const down = (count) => Array(count).fill({ type: 'fail', error: 'connection-refused' });
 

@@ -42,6 +42,9 @@ const OPS_SHOWN_MAX = 3;
 const REMEDY =
   'If it is expected, return a known error code for it, or map it to one in `errors` of the target. ' +
   "For an error of unknown effect, such as HTTP 500, return { type: 'info', error: 'crash' }.";
+const MOSTLY_ERRORS =
+  'most operations ended with an error although no fault was active, so little was tested; ' +
+  'if the system is slow to start, make "ready" wait for it, and otherwise lower --rate';
 
 /** Options of `clientErrors`. */
 export interface ClientErrorsOptions {
@@ -175,7 +178,15 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
   const isTolerated = unexpected <= Math.max(TOLERATED.count, TOLERATED.ratio * operations);
   const verdict = isTolerated ? toleranceText(errors, unexpected) : ', too many for a valid run';
   const summary = `${found}${verdict}: ${groupsText(groups)}`;
-  return { checker: NAME, valid: isTolerated || 'unknown', summary, anomalies: [], stats };
+  const result: CheckResult = {
+    checker: NAME,
+    valid: isTolerated || 'unknown',
+    summary,
+    anomalies: [],
+    stats,
+  };
+  const hasTestedLittle = isTolerated && errors > Math.max(TOLERATED.count, operations / 2);
+  return hasTestedLittle ? { ...result, warnings: [MOSTLY_ERRORS] } : result;
 }
 
 function groupsText(groups: readonly Group[]): string {
@@ -192,7 +203,11 @@ function withEarlyErrors(result: CheckResult, groups: readonly Group[]): CheckRe
   const warning =
     `with no fault active, operations that overlapped the first success (${functions}) ended with errors, ` +
     `which do not count because the system may have been warming up: ${groupsText(unexpected)}`;
-  return { ...result, summary: `after the first success, ${result.summary}`, warnings: [warning] };
+  return {
+    ...result,
+    summary: `after the first success, ${result.summary}`,
+    warnings: [...(result.warnings ?? []), warning],
+  };
 }
 
 /** A result that the client fetches only in part is no error of the system, but it leaves data unchecked. */
