@@ -1,22 +1,26 @@
 /**
- * A progress line. On a terminal it is redrawn a few times a second; elsewhere it is printed every few
- * seconds, so that a CI log shows how far the run got.
+ * A progress line. On a terminal it is redrawn a few times a second; elsewhere it is printed at growing
+ * intervals, so that a CI log shows how far the run got without being flooded.
  */
 import type { Terminal } from '../terminal.ts';
 
 const LIVE_MS = 200;
 const PLAIN_MS = 5000;
+/** A log gets its next line after this share of the time so far, and at least once a minute. */
+const PLAIN_GAP = { ratio: 0.3, ticksMax: 12 } as const;
 
 export class ProgressLine {
   readonly #terminal: Terminal;
   readonly #text: () => string;
   readonly #timer: NodeJS.Timeout;
   #announcedMs = -Infinity;
+  #tickCount = 0;
+  #dueTick = 0;
 
   constructor(terminal: Terminal, text: () => string) {
     this.#terminal = terminal;
     this.#text = text;
-    this.#timer = setInterval(() => this.#show(), terminal.isLive ? LIVE_MS : PLAIN_MS);
+    this.#timer = setInterval(() => this.#tick(), terminal.isLive ? LIVE_MS : PLAIN_MS);
     this.refresh();
   }
 
@@ -35,6 +39,13 @@ export class ProgressLine {
   end(): void {
     clearInterval(this.#timer);
     this.#terminal.live('');
+  }
+
+  #tick(): void {
+    const tick = ++this.#tickCount;
+    if (!this.#terminal.isLive && tick < this.#dueTick) return;
+    this.#dueTick = tick + Math.min(PLAIN_GAP.ratio * tick, PLAIN_GAP.ticksMax);
+    this.#show();
   }
 
   #show(): void {
