@@ -10,8 +10,8 @@ import { isFault } from '../../rca/planned-faults.ts';
 import { capabilitiesOf, checkDeployment, type TargetDeployment } from '../../run/capabilities.ts';
 import { nemesesOf } from '../recheck.ts';
 
-/** These need neither root nor other machines. The simplest comes first. */
-const SUGGESTED = ['local', 'docker', 'compose'];
+/** These need no other machines. The simplest comes first. */
+const SUGGESTED = ['local', 'netns', 'docker', 'compose'];
 
 type Deployment = TargetDeployment['deployment'];
 type Planned = Pick<Reproduction, 'scenario' | 'plan'>;
@@ -77,8 +77,11 @@ export async function checkFaults(run: Planned, deployment: Deployment, catalog:
 
 /** A deployment on the user's own machine that can run the failure, if there is one. */
 export async function suggestedDeployment(run: Planned, catalog: Catalog): Promise<string | undefined> {
+  const { plugin: target } = await catalog.target(run.scenario.target);
   for (const name of SUGGESTED) {
     const { plugin } = await catalog.find('deployment', name);
+    // Namespaces need root, but they run this machine's programs, which a container may lack.
+    if (name === 'netns' && !(target.kind === 'server' && (await plugin.available()).available)) continue;
     if ((await obstacle(run, plugin, catalog)) === undefined) return name;
   }
   return undefined;
