@@ -21,7 +21,7 @@ import { merge, suite } from './suite-commands.ts';
 
 /** How a history file is read. */
 const FORMAT_DOC =
-  'jsonl, edn, elle-json, jepsen-log, call-log, csv, porcupine-json, porcupine-kv, etcd, dbcop, plume or awdit';
+  'jsonl, edn, elle-json, elle-cycle, jepsen-log, call-log, csv, porcupine-json, porcupine-kv, etcd, dbcop, plume or awdit';
 const READING_OPTIONS = {
   fields: {
     list: true,
