@@ -3,6 +3,7 @@
  * files (times, inode numbers, owners, directory order) is passed on.
  */
 import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { isRunName, RUNS_DIR, SUITES_DIR } from '../core/runs-layout.ts';
 import type { LowerEntry, LowerLayer } from '../sim/kernel/fs/file-tree.ts';
 
 /** Python compiles a project's modules when they really run, and that must not change a simulated run. */
@@ -16,9 +17,22 @@ export const REAL_DISK: LowerLayer = {
 };
 
 function namesIn(directory: string): string[] {
-  return readdirSync(directory)
+  return readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => !(entry.isDirectory() && isForRuns(directory, entry.name)))
+    .map(({ name }) => name)
     .filter((name) => !PROJECT_BYTECODE.test(`${directory}/${name}`))
     .sort();
+}
+
+/**
+ * A soak creates the directory of the runs when it stores a failure. A program that lists the project, as
+ * Python does for its imports, would then see another listing in the replay of that failure.
+ */
+function isForRuns(parent: string, name: string): boolean {
+  const path = `${parent}/${name}`;
+  const names = orElse([], () => readdirSync(path));
+  if (names.length === 0) return name === RUNS_DIR;
+  return names.some((each) => isRunName(each) || (each === SUITES_DIR && isForRuns(path, each)));
 }
 
 /** Sockets, pipes, devices and whatever cannot be examined do not exist. */

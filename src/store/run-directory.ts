@@ -10,15 +10,14 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { isRunName } from '../core/runs-layout.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { createDirectory } from './create-directory.ts';
 import { errnoOf, fileError } from './file-errors.ts';
-import { isRunName, runName } from './run-name.ts';
+import { runName } from './run-name.ts';
 
-/** The default parent of run directories, relative to the working directory. */
-export const RUNS_DIR = 'runs';
-/** In the directory of the runs. */
-export const SUITES_DIR = 'suites';
+export { RUNS_DIR, SUITES_DIR } from '../core/runs-layout.ts';
+
 /** Symbolic link to the most recently started run. */
 export const LATEST = 'latest';
 

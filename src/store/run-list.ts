@@ -3,12 +3,13 @@ import { type Dirent, existsSync, lstatSync, readdirSync, realpathSync } from 'n
 import { basename, dirname, join } from 'node:path';
 import { BadInputError, FaultlineError } from '../core/errors.ts';
 import { editDistance, nearest } from '../core/nearest.ts';
+import { isRunName } from '../core/runs-layout.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { fileError, isMissing } from './file-errors.ts';
 import { FILES, LATEST, RUNS_DIR, SUITES_DIR } from './run-directory.ts';
 import { RESULT_FORMAT, SCENARIO_FORMAT } from './run-formats.ts';
-import { isRunName, stampOf } from './run-name.ts';
+import { stampOf } from './run-name.ts';
 import { readStored, type StoredFormat } from './stored-json.ts';
 
 export interface RunEntry {

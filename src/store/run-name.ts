@@ -8,10 +8,6 @@ export function stampOf(at: Date): string {
   return at.toISOString().replaceAll(/[-:]/g, '');
 }
 
-export function isRunName(name: string): boolean {
-  return /^\d{8}T\d{6}\.\d{3}Z-/.test(name);
-}
-
 /** `20261123T011904.123Z-raft-register-seed7` */
 export function runName(scenario: Pick<Scenario, 'target' | 'workload' | 'seed'>, at: Date): string {
   const parts = [stampOf(at), safePart(moduleName(scenario.target)), safePart(scenario.workload)];

@@ -1,0 +1,11 @@
+/** The names by which faultline's own output is recognized. The store writes it, and the simulator hides it. */
+
+/** The default parent of run directories, relative to the working directory. */
+export const RUNS_DIR = 'runs';
+/** In the directory of the runs. */
+export const SUITES_DIR = 'suites';
+
+/** The name of a run or a suite begins with the time of its start. */
+export function isRunName(name: string): boolean {
+  return /^\d{8}T\d{6}\.\d{3}Z-/.test(name);
+}
