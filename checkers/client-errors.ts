@@ -44,7 +44,7 @@ const REMEDY =
   "For an error of unknown effect, such as HTTP 500, return { type: 'info', error: 'crash' }.";
 const MOSTLY_ERRORS =
   'most operations ended with an error although no fault was active, so little was tested; ' +
-  'if the system is slow to start, make "ready" wait for it, and otherwise lower --rate';
+  'if the system is slow to start, pass --load-delay, and otherwise lower --rate';
 
 /** Options of `clientErrors`. */
 export interface ClientErrorsOptions {
