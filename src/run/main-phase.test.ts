@@ -5,6 +5,7 @@ import { repeat } from '../core/generators/repeat.ts';
 import { nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { mainPhase } from './main-phase.ts';
+import { UnprovenNemeses } from './unproven-nemeses.ts';
 
 const kill: Nemesis = {
   name: 'kill',
@@ -32,4 +33,19 @@ it.each([
   });
   const history = play(phase, { nemeses: [kill] });
   expect(history.timeNsAt(history.length - 1)).toBe(endNs);
+});
+
+it.each([
+  [{}, true],
+  [{ error: 'timeout' }, false],
+])('a fault without effect whose heal ends with %j gets a make-up fault: %s', (outcome, expected) => {
+  const completed = (f, fields) => [
+    { type: 'invoke', f, value: { nodes: ['n1'] } },
+    { type: 'info', f, value: { nodes: ['n1'], effect: { count: 0, evidence: {} } }, ...fields },
+  ];
+  const unproven = [...completed('kill'), ...completed('start', outcome)].reduce(
+    (state, op, timeNs) => state.after({ ...op, process: 'nemesis', timeNs }),
+    UnprovenNemeses.of([kill]),
+  );
+  expect(unproven.needsMakeUp(kill)).toBe(expected);
 });

@@ -127,7 +127,7 @@ export class MainPhase extends Combinator {
 
   #nextAttempt(): number {
     const { attempts, unproven } = this.#state;
-    return attempts.findIndex((nemesis) => unproven.has(nemesis));
+    return attempts.findIndex((nemesis) => unproven.needsMakeUp(nemesis));
   }
 
   /** Applies the time limit here, not with `timeLimit`, which would discard the workload's state. */

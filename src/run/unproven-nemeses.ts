@@ -22,8 +22,12 @@ export class UnprovenNemeses {
     return new UnprovenNemeses(new Map(nemeses.map((nemesis) => [nemesis, []])), lengthMsMin);
   }
 
-  has(nemesis: Nemesis): boolean {
-    return this.#ops.has(nemesis);
+  /** After a failed heal, a further fault would add to the one that remains, and might affect a majority. */
+  needsMakeUp(nemesis: Nemesis): boolean {
+    const ops = this.#ops.get(nemesis);
+    const last = ops?.at(-1);
+    const hasHealFailed = last?.error !== undefined && nemesis.faults.some(({ end }) => end === last.f);
+    return ops !== undefined && !hasHealFailed;
   }
 
   /** The state after an invocation or completion of a nemesis operation. */
