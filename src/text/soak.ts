@@ -108,12 +108,19 @@ function seedLines(results: readonly SeedResult[], verdict: Verdict): string[] {
   const matching = results.filter(({ valid }) => valid === verdict);
   const lines = matching
     .slice(0, SEEDS_SHOWN_MAX)
-    .flatMap(({ seed, reasons, reproduce }) => [
+    .flatMap(({ seed, reasons, causes, reproduce }) => [
       `  seed ${seed} is ${verdictWord(verdict).toLowerCase()}: ${reasons[0] ?? ''}`,
+      ...(verdict === 'unknown' ? unprovenAnomalyLines(causes) : []),
       `      ${reproduce}`,
     ]);
   const more = matching.length - SEEDS_SHOWN_MAX;
   return more > 0 ? [...lines, `  … and ${grouped(more)} more; --json lists them all`] : lines;
+}
+
+/** An unknown seed has an anomaly only if its run does not replay. */
+function unprovenAnomalyLines(causes: SeedResult['causes'] = []): string[] {
+  const anomaly = causes.find(({ code }) => code === 'anomaly');
+  return anomaly === undefined ? [] : [`      seen, but not proven: ${anomaly.message}`];
 }
 
 /** The first failure as a run, or empty fields in its place; the totals; and every seed. */

@@ -127,4 +127,6 @@ it('a soak is unknown if the stored run differs from the seed that failed', asyn
   expect(valid).toBe('unknown');
   expect(seeds).toMatchObject([{ valid: 'unknown', verified: false }]);
   expect(seeds[0].reasons[0]).toMatch(/^the run does not replay: event \d+ differs/);
+  const { stdout } = await user.run(`soak ./drifting.mjs ${SHORT} --nemesis none --seeds 3 -j 1`);
+  expect(stdout).toMatch(/seen, but not proven: .*crash/);
 });
