@@ -150,6 +150,11 @@ const soak: CommandSpec = {
         takes: 'NAME',
         doc: 'guided (default): recipes that suit what the nodes do; random: faults at random times',
       },
+      recipe: {
+        list: true,
+        takes: 'NAMES',
+        doc: 'Follow only these recipes, such as those that an earlier soak has not tried',
+      },
       'keep-going': {
         short: 'k',
         doc: 'Continue after an invalid seed, to count the failures',

@@ -28,6 +28,7 @@ import { noteRetiredSettings } from './retired-settings.ts';
 import { failoverSeeds } from './search/failover-seeds.ts';
 import { areOpen } from './search/open-options.ts';
 import { realDeployment } from './search/real-deployment.ts';
+import { RECIPES } from './search/recipes.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, recipeName, Search as SeedSearch } from './search/search.ts';
 import { overlapLimit } from './seeds/overlap-limit.ts';
@@ -49,6 +50,8 @@ export interface SoakRequest {
   readonly open: 'sampled' | 'default';
   /** How sampled seeds are chosen. Default: `guided`. */
   readonly search?: Search | undefined;
+  /** The only recipes of a guided search. Default: all that apply. */
+  readonly recipes?: readonly string[] | undefined;
   readonly firstSeed: number;
   /** Infinity: as many as the budget allows. */
   readonly seeds: number;
@@ -93,7 +96,14 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const overlaps = execution.kind === 'overlapping';
   const search = isGuided
     ? new OrderedSearch(
-        new SeedSearch(input, target, nextSeed, seedsLeft, real && { ...real, budget, overlaps }),
+        new SeedSearch(
+          input,
+          target,
+          nextSeed,
+          seedsLeft,
+          real && { ...real, budget, overlaps },
+          request.recipes,
+        ),
       )
     : null;
   const deadline = budget?.signal();
@@ -192,11 +202,16 @@ async function runsAllWorkloads(
 
 /** Validates what can be validated before the first seed. */
 async function planSoak(
-  { input, open, search, firstSeed, seeds, budgetMs, workers, recording }: SoakRequest,
+  { input, open, search, recipes = [], firstSeed, seeds, budgetMs, workers, recording }: SoakRequest,
   context: Context,
 ): Promise<{ readonly subject: SoakSubject; readonly execution: Execution; readonly isGuided: boolean }> {
   if (search !== undefined && !SEARCHES.includes(search))
     throw new BadInputError('unknown-name', unknownName('search', String(search), SEARCHES));
+  const names = RECIPES.map(({ name }) => name);
+  const unknown = recipes.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new BadInputError('unknown-name', unknownName('recipe', unknown, names));
+  if (recipes.length > 0 && search === 'random')
+    throw new BadInputError('bad-option', '--recipe needs --search guided');
   const { catalog } = context;
   const first = await scenarioOf({ input, open, seed: firstSeed }, catalog);
   await noteUncheckedInvariants(first, context);

@@ -31,7 +31,7 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
       'ran, but gave no verdict',
       inconclusive.map(({ name }) => name),
     ),
-    ...line(`not tried (all recipes need at least ${grouped(seedsMin)} seeds)`, untriedNames),
+    ...line(`not tried (name them with --recipe, or run at least ${grouped(seedsMin)} seeds)`, untriedNames),
     ...line('left out on this deployment', omittedByNeed(search)),
   ];
 }

@@ -27,6 +27,7 @@ export const soak: Command = async (options, session) => {
       ...(await soakInput(options, context.catalog, (text) => terminal.note(`faultline: ${text}`))),
       ...(budgetMs !== undefined && { budgetMs, seeds: options.whole('seeds', 1) ?? Infinity }),
       open: 'sampled',
+      recipes: options.list('recipe'),
       firstSeed: options.whole('first-seed', 0) ?? 0,
       workers: options.whole('jobs', 1, JOBS_MAX),
       keepGoing: options.flag('keep-going'),

@@ -15,9 +15,16 @@ function outcomeOf(spec, costs, nodeFacts) {
 }
 
 /** The seeds, if up to `inFlightMax` of them run at a time. */
-function specsWith({ inFlightMax = 1, costs = {}, input = {}, nodeFacts = undefined }) {
+function specsWith({ inFlightMax = 1, costs = {}, input = {}, nodeFacts = undefined, selected = undefined }) {
   const search = new OrderedSearch(
-    new Search({ target: 'any', ...input }, { kind: 'server', nodeCount: 3 }, 0),
+    new Search(
+      { target: 'any', ...input },
+      { kind: 'server', nodeCount: 3 },
+      0,
+      Infinity,
+      undefined,
+      selected,
+    ),
   );
   const jobs = [];
   let done = 0;
@@ -33,6 +40,14 @@ it('chooses the same seeds however far the workers run ahead', () => {
   expect(specsWith({})).toHaveLength(400);
   expect(specsWith({ inFlightMax: 7 })).toEqual(specsWith({}));
   expect(specsWith({ inFlightMax: 1000 })).toEqual(specsWith({}));
+});
+
+it('follows only the selected recipes, after the bursts that show the topology', () => {
+  const names = specsWith({ selected: ['brief-crashes', 'long-faults'] }).map(recipeName);
+  expect(names[0]).toBe('burst');
+  expect(names.filter((name) => name === 'burst').length).toBeLessThanOrEqual(2);
+  expect(new Set(names)).toEqual(new Set(['burst', 'brief-crashes', 'long-faults']));
+  expect(() => specsWith({ selected: ['rare-file-calls'] })).toThrow('none of rare-file-calls applies');
 });
 
 it('branches early, just after the rarest state', () => {

@@ -15,6 +15,7 @@
  * and continues from there with new random choices.
  */
 import type { Capability } from '../../core/cluster.ts';
+import { BadInputError } from '../../core/errors.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
@@ -64,6 +65,7 @@ export class Search {
   readonly #declared: DeclaredNodes | undefined;
   /** Undefined in the simulator. */
   readonly #real: RealSearch | undefined;
+  readonly #selected: readonly string[] | undefined;
   readonly #ledger: Ledger;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
@@ -73,13 +75,14 @@ export class Search {
   #servesLate = false;
   #hasValidBurst = false;
 
-  /** `seedCount` is the number of seeds that are planned. */
+  /** `seedCount` is the number of seeds that are planned. `selected` names the only recipes to follow. */
   constructor(
     input: ScenarioInput,
     target: LoadedTarget,
     firstSeed: number,
     seedCount = Infinity,
     real?: RealSearch,
+    selected?: readonly string[],
   ) {
     const workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
     this.#input = input;
@@ -88,6 +91,7 @@ export class Search {
     this.#roundCount = seedCount / workloadCount;
     this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
     this.#real = real;
+    this.#selected = selected;
     this.#ledger = new Ledger(workloadCount, real && !real.overlaps ? expectedSeedS : undefined);
   }
 
@@ -179,8 +183,15 @@ export class Search {
   #weights(): Map<Recipe, number> {
     const weights = applicableRecipes(this.#input, this.#target, this.#facts());
     if (!this.#corpus.canBranch) weights.delete(BRANCH_RECIPE);
-    for (const recipe of weights.keys()) if (this.#unmetNeeds(recipe).length > 0) weights.delete(recipe);
+    for (const recipe of weights.keys())
+      if (this.#unmetNeeds(recipe).length > 0 || !this.#isSelected(recipe)) weights.delete(recipe);
     return weights;
+  }
+
+  /** A burst runs in any case while it must show who calls whom. */
+  #isSelected(recipe: Recipe): boolean {
+    const isProbe = recipe === BURST_RECIPE && this.lacksTopology && this.#ledger.rounds(recipe) < PROBES_MAX;
+    return isProbe || (this.#selected?.includes(recipe.name) ?? true);
   }
 
   #unmetNeeds(recipe: Recipe): readonly string[] {
@@ -191,11 +202,19 @@ export class Search {
 
   #affordableWeights(): Map<Recipe, number> {
     const leftS = Math.max(OVERRUN_S_MAX, (this.#real?.budget?.leftMs ?? Infinity) / 1000);
-    return new Map([...this.#weights()].filter(([recipe]) => expectedSeedS(recipe) <= leftS));
+    const weights = this.#weights();
+    const affordable = new Map([...weights].filter(([recipe]) => expectedSeedS(recipe) <= leftS));
+    return affordable.size > 0 ? affordable : weights;
   }
 
   #dueRecipe(): Recipe {
     const weights = this.#affordableWeights();
+    if (weights.size === 0)
+      throw new BadInputError(
+        'bad-option',
+        `--recipe: none of ${this.#selected} applies to this system, deployment and options; ` +
+          'a soak without --recipe lists those that do',
+      );
     const burstRounds = this.#servesLate ? 2 : 1;
     // Two rounds must remain for faults, or the soak might end as unknown.
     const hasRoom = this.#roundCount > burstRounds + 1;
