@@ -1,4 +1,5 @@
 /** The runs of a series share containers, but no data, fault or process, and the series leaves nothing. */
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RunSeries } from '../../src/core/run-series.ts';
 import { execIn } from '../../src/deployments/compose/exec.ts';
@@ -58,6 +59,17 @@ describe.runIf(available)(titled('a series of runs in containers', reason), () =
     expect(new Set([...ids, ...replaced, ...(await containerIds())]).size).toBe(9);
     await series.close();
     expect(await madeUnder(first.runDir)).toEqual([]);
+  });
+
+  it("leaves the host's shared memory alone, although disk faults need its devices", LONG, async () => {
+    const file = `/dev/shm/faketime_shm_of_test_${process.pid}`;
+    writeFileSync(file, '');
+    onTestFinished(() => rmSync(file, { force: true }));
+    const series = new RunSeries();
+    onTestFinished(() => series.close());
+    const deployment = { ...docker, start: (spec) => docker.start({ ...spec, series }) };
+    await (await EchoCluster.start(deployment, ['disk.full'])).close();
+    expect(existsSync(file)).toBe(true);
   });
 
   it.each(['SIGINT', 'SIGKILL'] as const)(

@@ -12,12 +12,14 @@ const ALWAYS = ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'];
 /** Mounting a disk image needs a loop device, which the kernel creates on demand. */
 const MOUNTS: HostConfig = {
   Binds: ['/dev:/dev'],
+  // The bind would also expose the shared memory of the host's programs.
+  Tmpfs: { '/dev/shm': 'rw,nosuid,nodev,mode=1777' },
   DeviceCgroupRules: ['b 7:* rwm', 'c 10:237 rwm'],
 };
 
 export type Privileges = Pick<
   HostConfig,
-  'Binds' | 'CapAdd' | 'CapDrop' | 'DeviceCgroupRules' | 'SecurityOpt'
+  'Binds' | 'CapAdd' | 'CapDrop' | 'DeviceCgroupRules' | 'SecurityOpt' | 'Tmpfs'
 >;
 
 export function privilegesFor(needs: readonly Capability[]): Privileges {
