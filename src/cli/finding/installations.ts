@@ -66,9 +66,10 @@ export function usedVersions(
             source: 'program',
           },
       ),
-    ...matches(read, /^.*\/node_modules\/(@[^/]+\/)?[^/]+/).flatMap((dir) =>
-      recordedPackage(manifestFields(path.join(dir, 'package.json')), 'npm'),
-    ),
+    ...matches(read, /^.*\/node_modules\/(@[^/]+\/)?[^/]+/)
+      .flatMap((dir) => recordedPackage(manifestFields(path.join(dir, 'package.json')), 'npm'))
+      // faultline comes from its tarball. In the registry, its name could be anyone's package.
+      .filter(({ name }) => name !== 'faultline'),
     ...matches(read, /^.*\/(site|dist)-packages(?=\/)/).flatMap((dir) => pythonPackages(dir, read)),
     ...matches(read, /(?<=\/gems\/)[^/]+-\d[^/]*(?=\/lib\/)/).map((name) => namedPackage(name, 'gem')),
   ];
