@@ -32,3 +32,20 @@ it('blames no race for transfers in turn, for a locking read, or for another acc
   expect(explained(overdraft({ isConcurrent: true, check: `${CHECK} FOR UPDATE` }))).not.toContain('atomic');
   expect(explained(overdraft({ isConcurrent: true }), 3)).not.toContain('atomic');
 });
+
+it('does not blame a deposit that raced with the debits', () => {
+  const run = new ScriptedRun();
+  const start = (from, to) => run.request('transfer', { from, to }).call('db', CHECK, '5', 42);
+  const change = (transfer, amount) =>
+    transfer.call('db', `UPDATE t SET n = n ${amount} WHERE id = 4`, 'UPDATE 1', 48).end();
+  run.outsideWitness(() => {
+    const [deposit, first, second] = [start(1, 4), start(4, 2), start(4, 3)];
+    change(deposit, '+ 1');
+    change(first, '- 3');
+    change(second, '- 4');
+  });
+  run.request('read').call('db', 'SELECT n FROM t', '-1').end();
+  const conclusion = explained(run);
+  expect(conclusion).toMatch(/n - 3.*n - 4/s);
+  expect(conclusion).not.toContain('n + 1');
+});

@@ -22,6 +22,8 @@ export interface Suspect {
   readonly trail: readonly Call[];
   /** The last operation of the witness, which revealed the anomaly. */
   readonly observer: Request;
+  /** If set, only a race with one of these requests can explain the anomaly. */
+  readonly rivals?: readonly Request[];
 }
 
 /** In a run with more writes, a write outside the witness probably has nothing to do with the anomaly. */
@@ -78,7 +80,13 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   });
   if (misapplied.length > 0) return misapplied.slice(0, SUSPECTS_MAX);
   // The witness of an overdraft is a single read.
-  if (symptom === 'overdrawn') return debits(writes, anomaly).slice(-SUSPECTS_MAX).reverse().map(single);
+  if (symptom === 'overdrawn') {
+    const rivals = debits(writes, anomaly);
+    return rivals
+      .slice(-SUSPECTS_MAX)
+      .reverse()
+      .map((each) => ({ ...single(each), rivals }));
+  }
   // Such a witness is a sum, which does not say which of its writes went wrong. A crash takes the latest.
   if (named.length > SUSPECTS_MAX) {
     const crash = run.crashes.findLast(({ at }) => at < observer.received);

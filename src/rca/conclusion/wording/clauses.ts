@@ -1,6 +1,7 @@
 /** Words each fact as a clause. */
 
 import { type FaultKind, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
+import { firstHitOf } from '../../../core/faults/protocol-step.ts';
 import type { History } from '../../../core/history/history.ts';
 import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { invariantParts } from '../../../core/verdict/invariant-message.ts';
@@ -93,10 +94,12 @@ function whenText(fact: Fact, previous: Fact | undefined): string {
 }
 
 function summaryText({ records, areNecessary }: FaultSummary): string {
-  const first = moment(records[0]!.atMs);
+  // A step fault is armed first, and acts when its request comes.
+  const times = records.map((record) => firstHitOf(record)?.atMs ?? record.atMs);
+  const first = moment(Math.min(...times));
   if (records.length === 1)
     return `${faultCounts(records)} was injected at ${first} (whether it matters is not known)`;
-  const period = `between ${first} and ${moment(records.at(-1)!.atMs)}`;
+  const period = `between ${first} and ${moment(Math.max(...times))}`;
   return areNecessary
     ? `this run needs ${faultCounts(records, Infinity)}, injected ${period}, to fail`
     : `${faultCounts(records)} were injected ${period} (whether they matter is not known)`;

@@ -22,7 +22,7 @@ const TIMESTAMP = /\b1\d{12}\b/g;
  * same data, a stale fill if it replaced a copy in a cache, and otherwise a check that no longer held.
  */
 export function checked(journey: Journey): Diagnosis | undefined {
-  const { run, request, observer, trail, hops, symptom } = journey;
+  const { run, request, observer, trail, hops, symptom, rivals } = journey;
   if (symptom === 'extra') return undefined;
   const others = run.calls.filter(
     (call) =>
@@ -30,6 +30,7 @@ export function checked(journey: Journey): Diagnosis | undefined {
       call.sent < observer.responded &&
       !trail.includes(call) &&
       !call.isIfAbsent &&
+      (rivals === undefined || rivals.includes(run.requestOf(call)!)) &&
       (isApplied(call) || isIgnoredMiss(run, call)) &&
       // Increments and inserts lose nothing, although they may break a rule that the read has checked.
       (call.change === 'replaces' || symptom === 'inconsistent'),
