@@ -47,6 +47,7 @@ it('follows only the selected recipes, after the bursts that show the topology',
   expect(names[0]).toBe('burst');
   expect(names.filter((name) => name === 'burst').length).toBeLessThanOrEqual(2);
   expect(new Set(names)).toEqual(new Set(['burst', 'brief-crashes', 'long-faults']));
+  expect(new Set(names.filter((name) => name !== 'burst').slice(0, 2)).size).toBe(2);
   expect(() => specsWith({ selected: ['rare-file-calls'] })).toThrow('none of rare-file-calls applies');
 });
 

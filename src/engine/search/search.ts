@@ -213,13 +213,16 @@ export class Search {
       throw new BadInputError(
         'bad-option',
         `--recipe: none of ${this.#selected} applies to this system, deployment and options; ` +
-          'a soak without --recipe lists those that do',
+          'docs/reference/search.md says what each recipe needs',
       );
     const burstRounds = this.#servesLate ? 2 : 1;
     // Two rounds must remain for faults, or the soak might end as unknown.
     const hasRoom = this.#roundCount > burstRounds + 1;
     const isBurstDue = weights.has(BURST_RECIPE) && this.#ledger.rounds(BURST_RECIPE) < burstRounds;
-    return isBurstDue && hasRoom ? BURST_RECIPE : this.#ledger.due(weights);
+    if (isBurstDue && hasRoom) return BURST_RECIPE;
+    // The user has named the recipes in order to try them, so none repeats before all have run.
+    const untried = this.#selected ? [...weights].filter(([recipe]) => this.#ledger.rounds(recipe) < 1) : [];
+    return this.#ledger.due(untried.length > 0 ? new Map(untried) : weights);
   }
 }
 
