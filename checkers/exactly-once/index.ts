@@ -161,7 +161,8 @@ function conclusion({ findings, unknownReasons, tally }: Conclusion): CheckResul
   }
   const open = submitted - acknowledged;
   const also = open === 0 ? '' : `; of ${open} more that may have taken effect, ${recovered} did`;
-  const times = duplicates === 0 ? ' once' : `, ${duplicates} more than once, which is allowed`;
+  const times =
+    duplicates === 0 ? ' once' : `; ${duplicates} did so again, after a client's retry or a redelivery`;
   const summary = `${scope}: each took effect${times}${also}`;
   return validResult({ checker: NAME, summary, stats, examined });
 }
