@@ -1,4 +1,4 @@
-/** The names by which faultline's own output is recognized. The store writes it, and the simulator hides it. */
+/** The names that identify faultline's own output. The store writes it, and the simulator hides it. */
 
 /** The default parent of run directories, relative to the working directory. */
 export const RUNS_DIR = 'runs';

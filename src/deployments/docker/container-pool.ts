@@ -47,7 +47,8 @@ state() {
   ls -A /tmp /var/tmp /run/lock /dev/shm ~node
 } 2>/dev/null
 before=$(state)
-node ${AGENT} && rm -rf ${NODE_DIR} /dev/shm/*faketime_* && [ "$(state)" = "$before" ] && echo '${RESTORED}' >&2
+node ${AGENT} && rm -rf ${NODE_DIR} /dev/shm/*faketime_* &&
+  [ "$(state)" = "$before" ] && echo '${RESTORED}' >&2
 `;
 
 interface Pooled {
