@@ -200,10 +200,16 @@ describe('recovery', () => {
     [2, 'long', false, 2],
     [1, 'long', 'unknown', 2],
     [1, 'short', false, 1],
+    [1, 'stretched', false, 1],
   ])(
     'a message that %i runs with %s faults lose makes the seed %s',
     async (lossyRuns, length, ...expected) => {
-      const faults = length === 'long' ? { nemesisIntervalS: 30, timeLimitS: 150 } : LONG;
+      // An interval of 7.9 s justifies no longer period, although some of its faults last over 10 s.
+      const faults = {
+        long: { nemesisIntervalS: 30, timeLimitS: 150 },
+        short: LONG,
+        stretched: { nemesisIntervalS: 7.9, timeLimitS: 150 },
+      }[length];
       let runCount = 0;
       const lose = intercepted(({ f }, atS) => f === 'enqueue' && atS < 2 && { type: 'ok' });
       const alter = (cluster) => ++runCount <= lossyRuns && lose(cluster);

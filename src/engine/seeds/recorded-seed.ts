@@ -8,7 +8,7 @@ import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position } from '../context.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
 import { mayExtendRecovery, type SeedSpec, scenarioOf, warnsOfOwnSchedule } from './seed.ts';
-import { longerRecoveries } from './slow-recovery.ts';
+import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
 
 export async function runRecorded(
   spec: SeedSpec,
@@ -22,10 +22,16 @@ export async function runRecorded(
   const { seed, isCurable, ...run } = await recordedRun({ ...request, longerRecoveries: longer }, context);
   const longest = longer.at(-1);
   // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
+  const { recoveryS } = seed.scenario;
   const hasLongFault = run.result.faults.some(
-    ({ atMs, untilMs }) => (untilMs ?? atMs) - atMs > 1000 * seed.scenario.recoveryS,
+    ({ atMs, untilMs }) => (untilMs ?? atMs) - atMs > 1000 * recoveryS,
   );
-  if (!isCurable || !hasLongFault || longest === undefined || seed.scenario.recoveryS >= longest.recoveryS)
+  if (
+    !isCurable ||
+    !hasLongFault ||
+    longest === undefined ||
+    recoveryS >= (await longRecoveryS(seed.scenario, catalog))
+  )
     return { result: seed, run };
 
   // The run could not continue, as after a drain, so only another one can wait longer.

@@ -59,7 +59,8 @@ async function isShortSeed({ pace, nemeses }: Scenario, catalog: Catalog): Promi
   return pace === 'brief' || found.some(({ plugin }) => plugin.awaitsRequests);
 }
 
-async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<number> {
+/** The longest recovery period that the faults of the scenario justify, or 0. */
+export async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<number> {
   const { plugin: target } = await catalog.target(scenario.target);
   if (scenario.nemeses.length === 0) return 0;
   // The schedule of a recipe or a failover seed has outages that outlast sessions and leases.
@@ -69,8 +70,7 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.
   const mayBeSlow = scenario.pace !== undefined || (await isShortSeed(scenario, catalog));
   if (isServer(target) && (isSilent || mayBeSlow)) return SILENT_RECOVERY_S;
-  const backoff = BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS);
-  return backoff?.recoveryS ?? (isSimulated(scenario) ? 0 : REAL_RECOVERY_S);
+  return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 
 /**
@@ -96,9 +96,10 @@ export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): P
   };
 }
 
-/** Each longer recovery period that the faults of the scenario justify, the shortest first. */
+/** Each longer recovery period that the faults or the machine justify, the shortest first. */
 export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Promise<RecoveryPeriod[]> {
-  const longestS = await longRecoveryS(scenario, catalog);
+  const machineS = isSimulated(scenario) || scenario.nemeses.length === 0 ? 0 : REAL_RECOVERY_S;
+  const longestS = Math.max(await longRecoveryS(scenario, catalog), machineS);
   // At this rate, the longest period costs too little more than the first step for both to pay.
   if (
     isSimulated(scenario) &&
