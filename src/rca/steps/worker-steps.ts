@@ -12,6 +12,13 @@ const DISTINCTIVE_LENGTH = 4;
 /** The last argument of these Redis commands is an element of a collection. */
 const ELEMENT_WRITE = /PUSH|ADD|REM/;
 
+/** The parts of a step in which an id may occur. They are rendered once for all ids of the witness. */
+interface StepContent {
+  readonly step: Draft;
+  readonly text: string;
+  readonly items: readonly string[];
+}
+
 export function workerSteps(
   steps: readonly Draft[],
   history: History,
@@ -25,11 +32,14 @@ export function workerSteps(
   };
   const candidates = steps.filter((step) => step.kind === 'message' && isBackground(step));
   const found = new Set<Draft>();
+  let contents: readonly StepContent[] | undefined;
   for (const invocation of witness) {
     const id = idOf(history, invocation);
     if (id === undefined) continue;
     const hasId = idTest(id);
-    for (const step of candidates) if (step.atMs >= msAt(history, invocation) && hasId(step)) found.add(step);
+    contents ??= candidates.map(stepContent);
+    for (const each of contents)
+      if (each.step.atMs >= msAt(history, invocation) && hasId(each)) found.add(each.step);
   }
   const transactions = new Set([...found].flatMap(({ call }) => call?.transaction ?? []));
   for (const step of candidates)
@@ -52,15 +62,18 @@ function idOf(history: History, invocation: number): string | undefined {
     : undefined;
 }
 
-function idTest(id: string): (step: Draft) => boolean {
+function idTest(id: string): (content: StepContent) => boolean {
   const whole = `${id}(?![\\w.-])`;
   const anywhere = new RegExp(`(?<![\\w.$])${whole}`);
   // `"orderId":7`, `id=7`, `/orders/7` and `order:7`
   const named = new RegExp(`(?:(?:\\bid|_id|Id)\\\\?"?(?::| ?= ?)\\\\?["']?|[a-z][/:])${whole}`);
   const mention = id.length >= DISTINCTIVE_LENGTH ? anywhere : named;
-  return (step) =>
-    mention.test(searchedText(step)) ||
-    (step.call !== undefined && itemValues(step.call).some((value) => redisValueText(value) === id));
+  return ({ text, items }) => mention.test(text) || items.includes(id);
+}
+
+function stepContent(step: Draft): StepContent {
+  const items = step.call === undefined ? [] : itemValues(step.call).map(redisValueText);
+  return { step, text: searchedText(step), items };
 }
 
 /** The title of a SQL step has the id of its session, which is none of the application's data. */
