@@ -175,6 +175,8 @@ export interface Diagnosis {
   readonly main: CauseEvent;
   /** In time order. */
   readonly events: readonly CauseEvent[];
+  /** The number of further writes that took part in a race, and are not among the events. */
+  readonly uncitedWriteCount?: number;
   /** The faults of a shrunk run that no event shows. */
   readonly otherFaults?: { readonly labels: readonly FaultLabel[]; readonly areNeeded: boolean };
 }

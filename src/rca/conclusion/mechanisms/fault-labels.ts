@@ -60,11 +60,12 @@ export function faultsBehind(
 /** Such as `the pause of db at 1.000 s`. */
 export function datedLabel(run: Recording, index: number): FaultLabel {
   const fault = run.faults[index]!;
-  const [hit] = hitsOf(fault);
+  const [hit, ...others] = hitsOf(fault);
   if (hit !== undefined) {
     const side = injectedValue(run.history, fault).at === 'reply' ? 'the reply to ' : '';
     const step = `${side}${hit.isFromClient ? 'a client' : hit.node}'s "${clipped(hit.step, STEP_CHARS_MAX)}"`;
-    return { index, name: `the ${stepNoun(run, fault, hit)} at ${step} at ${moment(hit.atMs)}` };
+    const repeats = others.length > 0 ? ` (the first of ${others.length + 1} times)` : '';
+    return { index, name: `the ${stepNoun(run, fault, hit)} at ${step} at ${moment(hit.atMs)}${repeats}` };
   }
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const crash = run.crashes.find((each) => faultsOfCrash(run, each).includes(index));

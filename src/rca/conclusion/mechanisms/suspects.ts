@@ -3,7 +3,7 @@ import { type AnomalySymptom, anomalyTraits } from '../../../core/verdict/anomal
 import { citedOperations } from '../../../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { fieldsOf } from '../facts.ts';
-import { type Call, isApplied, isSameData, namesKey } from './calls.ts';
+import { appliedAt, type Call, isApplied, isSameData, namesKey } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
 
 /** What the clients saw of a write: too little, too much, only a part, or any of these. */
@@ -80,13 +80,7 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   });
   if (misapplied.length > 0) return misapplied.slice(0, SUSPECTS_MAX);
   // The witness of an overdraft is a single read.
-  if (symptom === 'overdrawn') {
-    const rivals = debits(writes, anomaly);
-    return rivals
-      .slice(-SUSPECTS_MAX)
-      .reverse()
-      .map((each) => ({ ...single(each), rivals }));
-  }
+  if (symptom === 'overdrawn') return overdraftSuspects(debits(writes, anomaly), single);
   // Such a witness is a sum, which does not say which of its writes went wrong. A crash takes the latest.
   if (named.length > SUSPECTS_MAX) {
     const crash = run.crashes.findLast(({ at }) => at < observer.received);
@@ -99,6 +93,25 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
   const others = includesOthers ? writes.filter((each) => !named.includes(each)) : [];
   return [...others, ...named].slice(-SUSPECTS_MAX).reverse().map(single);
+}
+
+/** The debit that took effect last comes first, because only all debits together overdraw the account. */
+function overdraftSuspects(rivals: readonly Request[], single: (request: Request) => Suspect): Suspect[] {
+  const effectOf = ({ trail, observer }: Suspect): number =>
+    Math.max(-1, ...trail.map(appliedAt).filter((at) => at < observer.responded));
+  return rivals
+    .slice(-SUSPECTS_MAX)
+    .map((each) => withoutCredit({ ...single(each), rivals }))
+    .sort((a, b) => effectOf(b) - effectOf(a));
+}
+
+/** Two transfers may also race for the account that receives the money, which is harmless. */
+function withoutCredit(suspect: Suspect): Suspect {
+  const { from, to } = fieldsOf(suspect.request.value);
+  const writesRow = (call: Call, id: unknown): boolean => isApplied(call) && call.row?.value === String(id);
+  const debit = suspect.trail.find((call) => writesRow(call, from));
+  const isCredit = (call: Call): boolean => call.resource === debit?.resource && writesRow(call, to);
+  return { ...suspect, trail: suspect.trail.filter((call) => !isCredit(call)) };
 }
 
 function debits(transfers: readonly Request[], { detail }: Anomaly): Request[] {

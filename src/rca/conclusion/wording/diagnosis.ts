@@ -10,7 +10,7 @@ import type {
   Quote,
   Stage,
 } from '../mechanisms/diagnosis.ts';
-import { clipped, duration, listed, moment } from './phrases.ts';
+import { clipped, counted, duration, listed, moment } from './phrases.ts';
 
 type EventOf<Kind> = Extract<CauseEvent, { kind: Kind }>;
 
@@ -104,7 +104,7 @@ export function diagnosisSentences(diagnosis: Diagnosis): string[] {
   const [first, rest] = [narrated(events, 0, split), narrated(events, split, events.length)];
   const faults = otherFaultsText(diagnosis);
   const then = timeText(events[split], events.slice(0, split)) === '' ? 'then ' : '';
-  const second = [rest && then + rest, faults].filter(Boolean).join('; ');
+  const second = [rest && then + rest, uncitedText(diagnosis), faults].filter(Boolean).join('; ');
   return [
     `${headline(diagnosis)}: ${first}.`,
     ...(second === '' ? [] : [`${second[0]!.toUpperCase()}${second.slice(1)}.`]),
@@ -163,6 +163,12 @@ function timeText(event: CauseEvent | undefined, earlier: readonly CauseEvent[])
   if (own?.kind === 'crash') return 'after its restart, ';
   const gapMs = event.atMs - earlier.at(-1)!.atMs;
   return gapMs < NOTABLE_GAP_MS ? '' : `${duration(gapMs)} later, `;
+}
+
+function uncitedText({ uncitedWriteCount: count }: Diagnosis): string {
+  return count
+    ? `${counted(count, 'more write')} to that data also came between the check and its write`
+    : '';
 }
 
 function otherFaultsText({ otherFaults, events }: Diagnosis): string {
