@@ -142,7 +142,7 @@ class Investigation {
           `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; ` +
           `to run them, use --budget ${budgetS}s`,
       );
-      return { ...first, shrinking };
+      return { ...first, shrinking, wantedBudgetMs: budgetS * 1000 };
     }
     // Without suspects no step follows, so the experiments may exceed their share to reach a finding.
     const share = new TimeBudget(Math.max(SHARES.counterfactuals * budget.leftMs, neededMs), this.#context);

@@ -87,6 +87,7 @@ it('explain stores its conclusion before any experiment, and says nothing about 
 
   const again = await user.runHere(`explain ${run}`, { jobMs, interruptMs: 1000 });
   expect(again.stdout).toContain('The command was interrupted');
+  expect(again.stdout).toContain('An earlier `explain` stored this one');
   expect(causeIn(run)).toEqual(cause);
 });
 

@@ -37,6 +37,7 @@ import { resumeLine, SHRINK_NOTICE, withStartupSpent } from './shrink.ts';
 const SEARCH_SHARE = 0.2;
 const RECORDING_NOTICE =
   'The run has no recorded calls, such as SQL statements. Reruns now record them to find the cause.';
+const EARLIER_NOTICE = 'There was no time for a new conclusion. An earlier `explain` stored this one:';
 const NO_SEARCH: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
 
 export const explain: Command = async (options, session) => {
@@ -66,8 +67,9 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
       const status = `That describes the smallest run so far (${size}). Shrinking continues; Ctrl-C stops it.`;
       terminal.print([...paragraph(cause.conclusion), ...paragraph([status, reportLine(report)])]);
     },
-    onConclusion({ cause, report }, hasTimeLeft) {
+    onConclusion({ cause, report, isEarlier }, hasTimeLeft) {
       printed = cause.conclusion;
+      if (isEarlier) terminal.print(paragraph([EARLIER_NOTICE]));
       terminal.print([...conclusionLines(cause), ...(hasTimeLeft ? readyLines(report) : [])]);
     },
     onCounterfactuals({ cause: { conclusion }, shrinking, explanation }) {
@@ -84,13 +86,13 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
 }
 
 function closingLines(
-  { shrinking, report, cutoff }: Explained,
+  { shrinking, report, cutoff, wantedBudgetMs }: Explained,
   request: ShrinkRequest,
   others: readonly string[] = [],
 ): string[] {
   const next = shrinking?.isMinimal
     ? commandLine('keep', shrinking.file)
-    : resumeLine('explain', request, cutoff);
+    : resumeLine('explain', request, cutoff, wantedBudgetMs);
   return [...cutoffLines(cutoff), ...others, next, ...pipeLines(request.stored.scenario), reportLine(report)];
 }
 

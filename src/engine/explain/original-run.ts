@@ -50,5 +50,6 @@ export async function explainUnshrunk(
     : await writeReport({ ...stored, result: stored.result! }, context.catalog);
   const { conclusion, summary } = stored.cause;
   if (conclusion === undefined) return { cause, cutoff, report };
-  return { cause: { ...stored.cause, conclusion, summary: withoutCutoff(summary) }, cutoff, report };
+  const earlier = { ...stored.cause, conclusion, summary: withoutCutoff(summary) };
+  return { cause: earlier, cutoff, report, isEarlier: true };
 }
