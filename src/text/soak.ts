@@ -24,6 +24,7 @@ import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
 import { searchLines, untriedText } from './search.ts';
 import {
+  fewWritesWarnings,
   outageTraits,
   qualifiedVerdict,
   seedEgressWarnings,
@@ -54,16 +55,16 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
   const silent = neverEffective(results).flatMap(({ name, isSilent }) => (isSilent ? name : []));
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
-  const untested = `  not run: ${plural(subject.otherWorkloads, 'other workload')} of this target; add --workload all`;
+  const others = plural(subject.otherWorkloads, 'other workload');
+  const untested = `  not run: ${others} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   const effective = soak.coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
   const notes = mergedRecoveryNotes(results);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
-    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}` +
-      untriedText(soak),
-    ...warningLines(recoveryWarnings(notes), paint),
+    headline(soak, paint),
+    ...warningLines([...recoveryWarnings(notes), ...fewWritesWarnings(soak)], paint),
     ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
@@ -89,6 +90,12 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
   ];
+}
+
+function headline(soak: SoakResult, paint: Painter): string {
+  const { subject, results, totals, valid } = soak;
+  const verdict = paint.verdict(qualifiedVerdict(valid, results), valid);
+  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${untriedText(soak)}`;
 }
 
 function assertionsOf(results: readonly SeedResult[]): AssertionSummary[] {

@@ -9,7 +9,7 @@ import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
 import { untriedRecipes } from '../views/search.ts';
 import type { SeedResult, SoakResult } from '../views/seed.ts';
-import { grouped, verdictWord } from './format.ts';
+import { grouped, plural, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
 
 type Downtime = Pick<FaultCoverage, 'downMs' | 'underFaultsMs'>;
@@ -128,10 +128,28 @@ function untriedWarnings({ valid, search }: SoakResult): string[] {
   return [`the soak ended before it had tried these recipes: ${names.join(', ')}; run more seeds`];
 }
 
+/** A soak draws some harsh seeds on purpose, so only their share tells that it has tested little. */
+export function fewWritesWarnings({ valid, results }: SoakResult): string[] {
+  const { length } = results.filter(({ servedFewWrites }) => servedFewWrites);
+  if (valid === false || length === 0) return [];
+  const withFaults = results.filter(({ scenario }) => scenario.nemeses.length > 0).length;
+  if (2 * length < withFaults) return [];
+  return [
+    `in ${grouped(length)} of ${plural(withFaults, 'seed')} with faults, hardly a write succeeded before ` +
+      'the recovery, so little was tested; if the system starts slowly, run more seeds or pass --load-delay',
+  ];
+}
+
 export function soakWarnings(soak: SoakResult): string[] {
   const { valid, results } = soak;
   const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
   // A slow recovery in another seed may be a second bug.
   if (valid === false) return [...ofRecovery, ...seedEgressWarnings(results)];
-  return [...ofRecovery, ...untriedWarnings(soak), ...seedWarnings(results), ...soakOutageWarnings(soak)];
+  return [
+    ...ofRecovery,
+    ...fewWritesWarnings(soak),
+    ...untriedWarnings(soak),
+    ...seedWarnings(results),
+    ...soakOutageWarnings(soak),
+  ];
 }

@@ -25,7 +25,23 @@ export interface FaultCoverage {
   readonly downMs: number;
 }
 
+export interface WriteCoverage {
+  /** The writes that were invoked before the recovery period, and those that were also served before it. */
+  readonly invoked: number;
+  readonly served: number;
+  /** The first write that was served at any time, if there is one. */
+  readonly first?: {
+    /** The time of its response, from the start of the load. */
+    readonly afterStartMs: number;
+    /** The same time, from the first invocation of any write. */
+    readonly waitMs: number;
+    readonly followsFault: boolean;
+  };
+}
+
 export interface SeedCoverage extends FaultCoverage {
+  /** Set for servers that got writes. */
+  readonly writes?: WriteCoverage;
   /** The checkers that gave a result. */
   readonly checkers?: readonly string[];
   /** Set for servers in the simulator. */
@@ -96,6 +112,13 @@ export function neverRan(
 
 export function pairsOf(names: readonly string[]): NemesisPair[] {
   return names.flatMap((first, i) => names.slice(i + 1).map((second) => [first, second] as const));
+}
+
+/** Fewer writes prove nothing about the system, and a smaller share of them tests next to nothing. */
+const FEW_WRITES = { invokedMin: 5, servedRatio: 0.05 } as const;
+
+export function servedFewWrites({ invoked, served }: WriteCoverage): boolean {
+  return invoked >= FEW_WRITES.invokedMin && served < FEW_WRITES.servedRatio * invoked;
 }
 
 /** The system was down for more than half of the time under faults. */

@@ -27,6 +27,8 @@ export function anomaliesOf(results: readonly CheckResult[]): CheckerAnomaly[] {
 export interface SeedResult extends RecoveryNotes {
   /** Set for the seeds that the search of a soak has chosen. */
   readonly recipe?: string;
+  /** Set in a soak of a server, for a seed with faults that served hardly a write before its recovery. */
+  readonly servedFewWrites?: true;
   /** For a branch, the seed of its last part; `scenario.seed` is that of its first. */
   readonly seed: number;
   /**

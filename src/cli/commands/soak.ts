@@ -7,7 +7,7 @@ import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import { soak as runSoak } from '../../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../../text/results/case.ts';
 import { soakAnnouncement, soakJson, soakLines } from '../../text/soak.ts';
-import { soakOutageWarnings } from '../../text/warnings.ts';
+import { fewWritesWarnings, soakOutageWarnings } from '../../text/warnings.ts';
 import { recoveryWarnings } from '../../views/recovery.ts';
 import type { SoakResult } from '../../views/seed.ts';
 import type { Command } from '../command.ts';
@@ -51,6 +51,7 @@ export const soak: Command = async (options, session) => {
 function casesOf(soaked: SoakResult): Case[] {
   const { subject, results, runs, gaps, skippedSeeds } = soaked;
   const outage = soakOutageWarnings(soaked).map((text) => `over all seeds, ${text}`);
+  const fewWrites = fewWritesWarnings(soaked);
   const { untestedBounds } = mergedRecoveryNotes(results);
   const cases = results.map((result) => {
     const { dir = null, report = null } = runs.get(result.seed) ?? {};
@@ -58,6 +59,7 @@ function casesOf(soaked: SoakResult): Case[] {
       ...(result.warnings ?? []),
       ...recoveryWarnings({ ...result, untestedBounds }),
       ...outage,
+      ...(result.servedFewWrites ? fewWrites : []),
     ];
     return {
       ...caseOf(result, { run: dir, report }),

@@ -7,6 +7,7 @@ import {
   pairsOf,
   type SeedCoverage,
   type SoakCoverage,
+  servedFewWrites,
 } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import { ProgramTotals } from './program-totals.ts';
@@ -35,7 +36,9 @@ export class CoverageTotals {
   /** Adds the coverage of a seed, and returns the result without it, which is small enough to retain. */
   take({ coverage, ...result }: SeedResult): SeedResult {
     if (coverage !== undefined) this.add(coverage);
-    return result;
+    const hasTestedLittle =
+      coverage?.writes && coverage.nemeses.length > 0 && servedFewWrites(coverage.writes);
+    return hasTestedLittle ? { ...result, servedFewWrites: true } : result;
   }
 
   add({ nemeses, pairs, underFaultsMs, downMs, code = [], programs = [] }: SeedCoverage): void {

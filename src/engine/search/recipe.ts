@@ -14,6 +14,8 @@ export interface SystemFacts extends Topology {
   readonly rareCalls: readonly RareCall[];
   /** The system did not serve a burst right after its start, so it may have to elect a leader first. */
   readonly servesLate: boolean;
+  /** Set if the system served its first write only this long after it was ready. */
+  readonly warmUpS?: number;
 }
 
 export type Load = Required<Pick<ScenarioInput, 'rate' | 'timeLimitS'>> &

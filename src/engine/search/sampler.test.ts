@@ -125,6 +125,16 @@ it('adapts a recipe that has tested nothing', async () => {
 });
 
 it.each([
+  ['store-power', {}, 12],
+  ['store-power', { loadDelayS: 1 }, 1],
+  ['slow-steps', {}, undefined],
+  ['random-faults', { timeLimitS: 2 }, 12],
+])('delays %s with %j by %s s if the warm-up takes 12 s', async (recipe, given, loadDelayS) => {
+  const [scenario] = await sample({ ...ON_SERVICE, ...given }, 1, recipe, { ...LAYERED, warmUpS: 12 });
+  expect(scenario.loadDelayS).toBe(loadDelayS);
+});
+
+it.each([
   ['burst', true],
   ['light-load', false],
 ])('requires answers in every fault-free seed that is no burst: %s', async (recipe, expected) => {

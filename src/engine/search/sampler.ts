@@ -24,6 +24,8 @@ import { recipeNamed } from './recipes.ts';
 const RECOVERY_RATE = { random: 25, paced: 10 } as const;
 /** Most systems have elected a leader by then. A longer seed does not wait, and tests the election too. */
 const LOAD_DELAY_S = 5;
+/** A seed waits for an observed warm-up if that would take this share of its time limit. */
+const WARM_UP_RATIO = 1 / 3;
 /** A recipe that has tested nothing runs longer, up to this factor and this time limit. */
 const STRETCH = { factorMax: 4, timeLimitSMax: 20 } as const;
 const DEFAULT_LOAD: Load = { rate: 10, timeLimitS: SOAK_TIME_LIMIT_S };
@@ -81,6 +83,7 @@ export async function sampleScenario(
     {
       ...(workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
       ...(input.rate === undefined && !recipe.hasExactLoad && { fitsRate: true }),
+      ...warmUpDelay(draw.facts, { ...defaults, ...input }),
       ...input,
       settings: isReal ? withSampledDraws(target, { given, workload, seed }) : given,
       ...(input.workload === ALL && { workload }),
@@ -149,6 +152,13 @@ function fittedToTarget(
     // The recipe may name any node that earlier seeds have had.
     ...(facts.dependencies.length > 0 && { nodes: target.nodeCount }),
   };
+}
+
+function warmUpDelay(
+  { warmUpS = 0 }: SystemFacts,
+  { timeLimitS = SOAK_TIME_LIMIT_S, loadDelayS = 0 }: Partial<ScenarioInput>,
+): Partial<ScenarioInput> {
+  return warmUpS > loadDelayS && warmUpS >= WARM_UP_RATIO * timeLimitS ? { loadDelayS: warmUpS } : {};
 }
 
 /** A test command is a whole process with a load of its own, so it keeps the default rate and timeout. */

@@ -37,12 +37,15 @@ import { expectedSeedS, type RealDeployment, unmetNeeds } from './real-deploymen
 import type { Recipe, SystemFacts } from './recipe.ts';
 import { BRANCH_RECIPE, BURST_RECIPE, recipeNamed } from './recipes.ts';
 import { assumedTopology, type DeclaredNodes, mergedFacts, observedTopology } from './topology.ts';
+import { WarmUp } from './warm-up.ts';
 
 /** A seed of a soak ignores at least this many outcomes before it, and at least this share of all. */
 const LAG_MIN = 8;
 const LAG_RATIO = 0.25;
 /** Up to this many first seeds of a server run alone, until one has shown who calls whom. */
 const PROBES_MAX = 2;
+/** Up to this many run alone until one has shown the warm-up, which may outlast all bursts. */
+const WARM_UP_PROBES_MAX = 5;
 /** The ledger charges each seed at least 1, which is more than most recipes declare. */
 const COST_SCALE = 1000;
 const NS_PER_MS = 1e6;
@@ -69,6 +72,7 @@ export class Search {
   readonly #ledger: Ledger;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
+  readonly #warmUp = new WarmUp();
   #nodeFacts: readonly NodeFacts[] = [];
   #observed: Topology | undefined;
   #lacking: readonly Capability[] = [];
@@ -103,6 +107,12 @@ export class Search {
   /** True for a server until a seed has shown its traffic. */
   get lacksTopology(): boolean {
     return this.#declared !== undefined && this.#observed === undefined;
+  }
+
+  /** Whether the seed at this position must wait for the outcomes of all seeds before it. */
+  needsAllOutcomes(index: number): boolean {
+    if (this.lacksTopology && index <= PROBES_MAX) return true;
+    return this.#warmUp.isUnknown && index <= WARM_UP_PROBES_MAX;
   }
 
   get summary(): SearchSummary {
@@ -159,6 +169,7 @@ export class Search {
     this.#hasValidBurst ||= name === BURST_RECIPE.name && result.valid === true;
     // If the system has served one burst and a part of another, the cause is contention and not an election.
     this.#servesLate ||= isVoidBurst(result) && (result.counts.ok === 0 || !this.#hasValidBurst);
+    this.#warmUp.add(result);
     // The nodes of a system that has not served may not have talked yet.
     if (this.#declared !== undefined && result.counts.ok > 0)
       this.#observe(result, this.#declared, name === BURST_RECIPE.name);
@@ -177,7 +188,8 @@ export class Search {
   #facts(): SystemFacts | undefined {
     if (this.#declared === undefined) return undefined;
     const topology = this.#observed ?? assumedTopology(this.#declared);
-    return { ...topology, rareCalls: this.#rareCalls.list(), servesLate: this.#servesLate };
+    const warmUp = this.#warmUp.seconds > 0 && { warmUpS: this.#warmUp.seconds };
+    return { ...topology, rareCalls: this.#rareCalls.list(), servesLate: this.#servesLate, ...warmUp };
   }
 
   #weights(): Map<Recipe, number> {
@@ -296,7 +308,7 @@ export class OrderedSearch {
     for (let index = 0; index < count; index++) {
       const inFlight = index - this.#learned - this.#pending.length;
       const lag = this.#search.isReal ? inFlight : Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
-      const horizon = this.#search.lacksTopology && index <= PROBES_MAX ? index : index - lag;
+      const horizon = this.#search.needsAllOutcomes(index) ? index : index - lag;
       while (this.#learned + this.#pending.length < horizon) yield this.#replacement() ?? WAIT;
       for (; this.#learned < horizon; this.#learned++) this.#search.learn(...this.#pending.shift()!);
       const spec = this.#search.next(firstSeed + index);

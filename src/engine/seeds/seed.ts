@@ -13,6 +13,7 @@ import {
   withFirstRecovery,
   withWholeRecovery,
 } from '../../core/scenario.ts';
+import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { egressWarnings } from '../../core/verdict/egress.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
@@ -28,6 +29,7 @@ import { metricsOf } from '../../views/metrics.ts';
 import { probesOf } from '../../views/probes.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
+import { writeCoverageOf } from '../coverage/write-coverage.ts';
 import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
@@ -299,6 +301,9 @@ export function seedResultOf(
   ];
   const probes = probesOf(outcome);
   const { fileCalls = {} } = outcome;
+  // The duration of a test command says nothing about when the system served it.
+  const writes =
+    outcome.evidence.isExternal && scenario.workload !== TEST_COMMANDS && writeCoverageOf(outcome);
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,
@@ -325,6 +330,7 @@ export function seedResultOf(
     coverage: {
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
       checkers: results.map(({ checker }) => checker),
+      ...(writes && { writes }),
       ...(outcome.nodeFacts && { nodeFacts: outcome.nodeFacts }),
       ...(Object.keys(fileCalls).length > 0 && { fileCalls }),
       ...(outcome.code && { code: outcome.code }),

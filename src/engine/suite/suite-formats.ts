@@ -138,6 +138,7 @@ const choice = v.object({
         v.object({ step: v.picklist(REWRITE_STEPS, 'a file call'), everyS: number, everyOps: number }),
       ),
       servesLate: v.boolean(),
+      warmUpS: v.optional(number),
     }),
   ),
 });

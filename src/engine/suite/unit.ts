@@ -118,7 +118,8 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
   };
 }
 
-function storedCoverage({ code: _code, nodeFacts: _facts, checkers = [], ...faultCoverage }: SeedCoverage) {
+function storedCoverage(coverage: SeedCoverage) {
+  const { code: _code, nodeFacts: _facts, writes: _writes, checkers = [], ...faultCoverage } = coverage;
   return { checkers, ...(faultCoverage.nemeses.length > 0 && { faultCoverage }) };
 }
 
