@@ -1,6 +1,6 @@
 /** What `replay --on` decides before it starts a real node. */
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { realForms } from '../../src/engine/transfer/forms.ts';
 import { suggestedDeployment } from '../../src/engine/transfer/needs.ts';
@@ -52,6 +52,18 @@ it.each([
   ['crash-point', undefined],
 ])('suggests for %s the deployment %s', async (nemesis, deployment) => {
   expect(await suggestedDeployment(await failureWith(nemesis), catalog)).toBe(deployment);
+});
+
+it.each([
+  [true, 'netns'],
+  [false, 'docker'],
+])("suggests namespaces for this machine's programs if they are available: %s", async (available, name) => {
+  const spy = vi.spyOn((await catalog.find('deployment', 'netns')).plugin, 'available');
+  spy.mockResolvedValue({ available });
+  onTestFinished(() => spy.mockRestore());
+  const failure = await failureWith('partition');
+  const scenario = { ...failure.scenario, target: 'redis', workload: 'register' };
+  expect(await suggestedDeployment({ ...failure, scenario }, catalog)).toBe(name);
 });
 
 it('keeps the drawn settings and the whole recovery, and drops what only the simulator has', async () => {

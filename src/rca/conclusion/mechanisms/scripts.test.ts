@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { messagesOf } from '../../steps/messages.ts';
+import { clauseOf } from '../wording/clauses.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const script = (source, ...args) => ['EVAL', source, '0', ...args];
@@ -60,4 +61,28 @@ it('does not blame a repetition on a script that deletes another key', () => {
   run.task('worker').call('redis', 'RPUSH sent 1', '2');
   run.request('effects').call('redis', 'LRANGE sent 0 -1', ['1', '1']).end();
   expect(run.explain('duplicated-effect', { id: 1 })).toMatch(/^A write was made twice(?!.*EVAL)/s);
+});
+
+describe('a step fault that was armed at 0 ms', () => {
+  const hit = (atMs) => ({ node: 'api', step: 'PING', isFromClient: false, atMs });
+  const armed = (firstMs, ...laterMs) => ({
+    nemesis: 'step',
+    f: 'reset-step',
+    nodes: ['api'],
+    atMs: 0,
+    untilMs: null,
+    effectCount: 1 + laterMs.length,
+    evidence: { firstHit: hit(firstMs), laterHits: laterMs.map(hit) },
+  });
+
+  it('is dated by its first hit, and counts the later ones', () => {
+    expect(lostOrder((_, run) => run.faults.push(armed(5, 7)))).toContain(
+      `the run's only fault is the connection reset at api's "PING" at 0.005 s (the first of 2 times)`,
+    );
+  });
+
+  it('is dated by its hit in a summary too', () => {
+    const summary = { kind: 'faults', atMs: 0, records: [armed(5), armed(7)], areNecessary: false };
+    expect(clauseOf(summary, undefined, { nodes: ['api'] })).toContain('between 0.005 s and 0.007 s');
+  });
 });
