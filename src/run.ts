@@ -158,6 +158,8 @@ export interface RunRequest extends LearningReports {
   readonly needsCommands?: boolean | undefined;
   /** Real servers: when to retain `Cluster.traffic`. `always` intercepts links even if no fault does. */
   readonly recordsTraffic?: 'always' | 'if-intercepted';
+  /** The run starts again with this scenario, because a program needs the native runtime. */
+  onRestart?(scenario: Scenario): void;
   /** Called once, before the nodes are ready. */
   onCluster?(cluster: Cluster): void;
   /** Called once when the workload starts. */
@@ -215,7 +217,10 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
     const complete = isSame ? parts : await assemble(scenario, catalog);
     if (scenario.resources !== undefined) await request.onResources?.(scenario);
     const attempt = (tried: Scenario): Promise<RunOutcome> => {
-      if (tried !== scenario) request.recorder?.restart?.(tried);
+      if (tried !== scenario) {
+        request.recorder?.restart?.(tried);
+        request.onRestart?.(tried);
+      }
       const userErrors = new UserErrors(parts.hasUserCode);
       return userErrors.watch(() =>
         runAssembled({ ...request, scenario: tried }, complete, userErrors, mask),

@@ -11,6 +11,7 @@ import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { Progress } from '../run.ts';
 import type { RecordedRun } from '../views/seed.ts';
+import type { RunningSeed } from '../views/seed-status.ts';
 import type { WorkerLauncher } from './pool/launcher.ts';
 import { type BudgetClock, WALL_CLOCK } from './time-budget.ts';
 
@@ -71,6 +72,8 @@ export interface SeedTracker {
   add(seed: { readonly valid: Verdict; readonly durationMs: number } | null): void;
   /** Work on a seed that has not passed, such as `confirming the failure of seed 3`; null when it ends. */
   phase(activity: string | null): void;
+  /** How far the oldest slow seed has got; null if there is none. */
+  running?(seed: RunningSeed | null): void;
   end(): void;
 }
 

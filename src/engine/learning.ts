@@ -20,15 +20,20 @@ export function learningReports({ catalog, observer }: Context): LearningReports
 }
 
 /** Makes the check that the seed needs, unless an earlier seed has. Undefined if the seed needs none. */
-export async function checkForSeed(spec: SeedSpec, context: Context): Promise<SharedCheck | undefined> {
-  const { catalog, signal } = context;
+export async function checkForSeed(
+  spec: SeedSpec,
+  context: Context,
+  onPhase: (doing: string) => void = () => {},
+): Promise<SharedCheck | undefined> {
+  const { catalog, signal, observer } = context;
+  const onNote = (text: string): void => observer.note(`faultline: ${text}`);
   const { target } = 'input' in spec ? spec.input : spec.scenario;
   const hasResources = async (): Promise<boolean> =>
     describedClientOf((await catalog.target(target)).plugin, 'resources') !== undefined;
   try {
     if (!(await catalog.once(`has resources ${target}`, hasResources))) return undefined;
     const scenario = await scenarioOf(spec, catalog);
-    await learnedScenario({ scenario, catalog, signal, ...learningReports(context) });
+    await learnedScenario({ scenario, catalog, signal, onPhase, onNote, ...learningReports(context) });
     return await sharedCheck(scenario, catalog);
   } catch {
     // The seed meets the same error, and reports it with its reproduce command.

@@ -7,11 +7,13 @@
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
+import type { Scenario } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { reasoned } from '../core/verdict/reason.ts';
 import { assemble } from '../run/assemble.ts';
 import { lackingCapabilities } from '../run/lacking-capabilities.ts';
 import { noteFallbacks } from '../run/native-fallback.ts';
+import { reproduceCommand } from '../run/reproduce.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import {
@@ -21,6 +23,7 @@ import {
   type SoakSubject,
   totalsOf,
 } from '../views/seed.ts';
+import type { RunningSeed } from '../views/seed-status.ts';
 import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
 import type { Recording } from './recorded-run.ts';
@@ -32,7 +35,7 @@ import { RECIPES } from './search/recipes.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, recipeName, Search as SeedSearch } from './search/search.ts';
 import { overlapLimit } from './seeds/overlap-limit.ts';
-import { scenarioOf } from './seeds/seed.ts';
+import { scenarioOf, seedOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { isTimeLimitOpen } from './seeds/shorter-run.ts';
 import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
@@ -110,6 +113,9 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs =
     search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
+  const unfinished = new Map<number, RunningSeed>();
+  const noteRuntimes = (scenario: Scenario): void =>
+    noteFallbacks(scenario, catalog, (text) => observer.note(`faultline: ${text}`));
   let isAbandoned = false;
   await runSeeds(
     {
@@ -130,7 +136,12 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
           results[results.indexOf(failed)] = confirmedBy(run, failed);
         },
       },
+      onStatus(running) {
+        unfinished.set(running.seed, running);
+        if (running.scenario !== undefined) noteRuntimes(running.scenario);
+      },
       onOutcome(outcome, job) {
+        unfinished.delete(seedOf(job.spec));
         if ('error' in outcome && drawsFaults && search?.replace(job, lackingCapabilities(outcome.error))) {
           observer.note(`faultline: the soak continues without some faults: ${messageOf(outcome.error)}`);
           return false;
@@ -140,7 +151,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         const { result, run } = outcome;
         const recipe = recipeName(job.spec);
         results.push({ ...coverage.take(result), ...(recipe && { recipe }) });
-        noteFallbacks(result.scenario, catalog, (text) => observer.note(`faultline: ${text}`));
+        noteRuntimes(result.scenario);
         if (run !== undefined) {
           runs.set(result.seed, run);
           observer.runStored(run);
@@ -176,6 +187,9 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     results,
     runs,
     failure: (invalid && runs.get(invalid.seed)) ?? null,
+    unfinished: [...unfinished.values()]
+      .sort((a, b) => a.seed - b.seed)
+      .map((each) => ({ ...each, reproduce: each.scenario && reproduceCommand(each.scenario) })),
     totals: totalsOf(results),
     coverage: coverage.summary,
     ...(searched && { search: searched }),

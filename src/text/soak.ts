@@ -22,6 +22,7 @@ import { duration, grouped, labelled, plural, speed, verdictWord } from './forma
 import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
+import { unfinishedSeedLines } from './running-seed.ts';
 import { searchLines, untriedText } from './search.ts';
 import {
   fewWritesWarnings,
@@ -47,6 +48,7 @@ export function soakAnnouncement(subject: SoakSubject): string {
 /** The findings of the first failure, then the summary. */
 export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
+  if (results.length === 0) return unfinishedSoakLines(soak, paint);
   const { bug, on } = subject;
   const { faults, ownMs } = totals;
   const probes = probesOfAll(results);
@@ -89,6 +91,17 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
+  ];
+}
+
+/** Without a finished seed all totals are zero, so the summary says how far the seeds got. */
+function unfinishedSoakLines(soak: SoakResult, paint: Painter): string[] {
+  const { gaps, unfinished = [], wallMs } = soak;
+  return [
+    headline(soak, paint),
+    ...gaps.map((gap) => `  ${gap}`),
+    ...unfinished.slice(0, SEEDS_SHOWN_MAX).flatMap(unfinishedSeedLines),
+    labelled('time', duration(wallMs)),
   ];
 }
 

@@ -14,6 +14,7 @@ import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { Metrics } from './metrics.ts';
 import type { SearchSummary } from './search.ts';
+import type { UnfinishedSeed } from './seed-status.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
 
@@ -158,6 +159,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly runs: ReadonlyMap<number, RecordedRun>;
   /** The stored run of the first invalid seed. */
   readonly failure: RecordedRun | null;
+  /** The simulated seeds that were stopped before their end, with their last status. */
+  readonly unfinished?: readonly UnfinishedSeed[];
   readonly totals: SeedTotals;
   readonly coverage: SoakCoverage;
   /** Set for a guided soak. */

@@ -24,3 +24,10 @@ it('is unknown if no seed finishes in time, and rejects what is no duration', as
   expect({ ...JSON.parse(stdout), exitCode }).toMatchObject({ valid: 'unknown' });
   expect((await user.run(`${SOAK} --budget soon`)).stderr).toContain('--budget must be a duration');
 });
+
+it('says how far its seed got if none finishes', async () => {
+  const user = new InProcessUser({ 't.mjs': register() });
+  const { stdout } = await user.runHere(`${SOAK} --budget 1s`, { jobMs: 60_000 });
+  expect(stdout).toMatch(/\n {2}stopped in seed 0 \(random-faults\): \w+.*\n +npx .* test .* --seed 0\n/s);
+  expect(stdout).not.toContain('ok 0');
+});

@@ -1,6 +1,8 @@
 /** The progress line of a soak or a suite. */
 import type { SeedsExtent, SeedTracker } from '../../engine/context.ts';
 import { duration, grouped, speed } from '../../text/format.ts';
+import { runningSeedText } from '../../text/running-seed.ts';
+import type { RunningSeed } from '../../views/seed-status.ts';
 import type { Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress-line.ts';
 
@@ -14,6 +16,7 @@ export class SeedProgress implements SeedTracker {
   #errors = 0;
   #runMs = 0;
   #activity: string | null = null;
+  #running: RunningSeed | null = null;
 
   constructor(extent: SeedsExtent, terminal: Terminal) {
     this.#extent = extent;
@@ -34,6 +37,10 @@ export class SeedProgress implements SeedTracker {
     if (isNews) this.#line.announce();
   }
 
+  running(seed: RunningSeed | null): void {
+    this.#running = seed;
+  }
+
   end(): void {
     this.#line.end();
   }
@@ -48,11 +55,13 @@ export class SeedProgress implements SeedTracker {
     const wallMs = performance.now() - this.#startMs;
     const count = `seeds ${grouped(this.#done)}${seeds === null ? '' : `/${grouped(seeds)}`}`;
     const elapsed = duration(wallMs) + (budgetMs === null ? '' : ` of ${duration(budgetMs)}`);
-    if (this.#done === 0) return `${count}  ${elapsed}`;
+    const running = this.#running === null ? [] : [runningSeedText(this.#running)];
+    if (this.#done === 0) return [count, elapsed, ...running].join('  ');
     const leftMs = seeds === null || budgetMs !== null ? null : (wallMs / this.#done) * (seeds - this.#done);
     const perSecond = (this.#done * 1000) / wallMs;
     return [
       count,
+      ...running,
       perSecond < 1 ? `${(perSecond * 60).toFixed(1)} seeds/min` : `${perSecond.toFixed(1)} seeds/s`,
       speed({ ownMs: this.#runMs, wallMs }),
       `invalid ${this.#invalid}  unknown ${this.#unknown}`,

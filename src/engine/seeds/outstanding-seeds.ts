@@ -2,6 +2,7 @@
  * The seeds that have started, and whose outcomes the seed loop has not delivered yet. When the loop is
  * stopped, they may include failures: some still being confirmed, and some waiting for an earlier seed.
  */
+import type { RunningSeed } from '../../views/seed-status.ts';
 import type { SeedTracker } from '../context.ts';
 import type { BudgetClock } from '../time-budget.ts';
 import type { Provisional } from './seed.ts';
@@ -14,6 +15,8 @@ interface Entry {
   readonly startMs: number;
   provisional: Provisional | null;
   outcome: SeedOutcome | null;
+  /** Set from the seed's first report to its end. */
+  running?: RunningSeed | undefined;
 }
 
 export class OutstandingSeeds<Job> {
@@ -38,6 +41,13 @@ export class OutstandingSeeds<Job> {
     this.#showPhase();
   }
 
+  report(job: Job, running: RunningSeed): void {
+    const entry = this.#entries.get(job);
+    if (entry === undefined) return;
+    entry.running = running;
+    this.#showRunning();
+  }
+
   /** A seed that was invalid stays so if its replay throws, or if its worker dies. */
   finish(job: Job, given: UntimedOutcome): void {
     const entry = this.#entries.get(job);
@@ -46,6 +56,8 @@ export class OutstandingSeeds<Job> {
     const outcome = result?.valid === false && (given === null || 'error' in given) ? { result } : given;
     entry.outcome = outcome === null || 'error' in outcome ? outcome : this.#timed(outcome, entry);
     entry.provisional = null;
+    entry.running = undefined;
+    this.#showRunning();
     if (outcome !== null) this.#tracker?.add('error' in outcome ? null : outcome.result);
     if (result !== undefined) this.#showPhase();
   }
@@ -61,6 +73,7 @@ export class OutstandingSeeds<Job> {
   takeAll(): (readonly [SeedSuccess, Job])[] {
     const entries = [...this.#entries];
     this.#entries.clear();
+    this.#showRunning();
     return entries.flatMap(([job, entry]) => {
       const { provisional } = entry;
       const outcome =
@@ -71,6 +84,11 @@ export class OutstandingSeeds<Job> {
 
   #timed(outcome: Omit<SeedSuccess, 'wallMs'>, { startMs }: Entry): SeedSuccess {
     return { ...outcome, wallMs: this.#clock.nowMs() - startMs };
+  }
+
+  /** The oldest seed is the one that may be stuck, and the later ones wait for its outcome. */
+  #showRunning(): void {
+    this.#tracker?.running?.([...this.#entries.values()].find(({ running }) => running)?.running ?? null);
   }
 
   #showPhase(): void {

@@ -12,6 +12,7 @@ import { RunSeries } from '../../core/run-series.ts';
 import type { SharedCheck } from '../../run/learned-resources.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
+import type { RunningSeed, SeedStatus } from '../../views/seed-status.ts';
 import { type Context, inSeries, type Position, type SeedTracker } from '../context.ts';
 import { runWatched } from '../coverage/watched-seed.ts';
 import { checkForSeed } from '../learning.ts';
@@ -19,6 +20,7 @@ import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, storeFailure } from '../recorded-run.ts';
+import { recipeName } from '../search/search.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
 import { OverlappingSeeds } from './overlapping-seeds.ts';
 import { runRecorded } from './recorded-seed.ts';
@@ -27,6 +29,7 @@ import {
   type Provisional,
   type SeedSpec,
   scenarioOf,
+  seedOf,
   type UnrecordedSeed,
 } from './seed.ts';
 import type { ReachedState } from './state-coverage.ts';
@@ -66,6 +69,7 @@ export type SeedOutcome = SeedSuccess | SeedError;
 export type WorkerOutcome =
   | Omit<SeedSuccess, 'wallMs'>
   | Provisional
+  | { readonly status: SeedStatus }
   | StoreOutcome
   | { readonly error: SerializedError }
   | null;
@@ -114,6 +118,8 @@ export interface SeedLoop<Job extends SeedJob> extends FailureOptions {
   readonly deadline?: AbortSignal;
   readonly tracker?: SeedTracker;
   readonly storing?: Storing;
+  /** Called about once a second for each seed that runs in a worker, and when such a seed is dropped. */
+  onStatus?(seed: RunningSeed): void;
   /** Returns true to stop. What the seeds in flight have found by then may still be delivered. */
   onOutcome(outcome: SeedOutcome, job: Job): boolean;
 }
@@ -200,6 +206,11 @@ async function runInWorkers<Job extends SeedJob>(
   const checking = { ...context, signal: AbortSignal.any([signal, ended.signal, loop.deadline ?? signal]) };
   let lastCheck: Promise<SharedCheck | undefined> = Promise.resolve(undefined);
   const outstanding = new OutstandingSeeds<Job>(clock, loop.tracker);
+  const onStatus = (status: SeedStatus, job: Job): void => {
+    const seed = { ...status, seed: seedOf(job.spec), recipe: recipeName(job.spec) };
+    outstanding.report(job, seed);
+    loop.onStatus?.(seed);
+  };
   const pool = new WorkerPool<Job | StoreJob, UntimedOutcome | StoreOutcome, WorkerOutcome>({
     module: WORKER,
     launcher,
@@ -208,14 +219,20 @@ async function runInWorkers<Job extends SeedJob>(
     timeoutMs: () => WORKER_SILENCE_MS,
     async prepare(job) {
       if ('store' in job) return job;
+      const onPhase = (phase: string): void => {
+        if (!checking.signal.aborted) onStatus({ phase, simulatedMs: 0, operations: 0, isRerun: false }, job);
+      };
       // A process simulates one cluster at a time.
-      lastCheck = lastCheck.then(() => checkForSeed(job.spec, checking));
+      lastCheck = lastCheck.then(() => checkForSeed(job.spec, checking, onPhase));
       const check = await lastCheck;
       return check === undefined ? job : { ...job, check };
     },
-    onInterim: (provisional, job) => outstanding.update(job as Job, provisional as Provisional),
+    onInterim(interim, job) {
+      if (interim !== null && 'status' in interim) onStatus(interim.status, job as Job);
+      else outstanding.update(job as Job, interim as Provisional);
+    },
     decode(outcome, job) {
-      if (outcome === null || !('error' in outcome)) return outcome;
+      if (outcome === null || !('error' in outcome)) return outcome as UntimedOutcome | StoreOutcome;
       const error = deserializeError(outcome.error);
       return 'store' in job ? notStored(job, messageOf(error)) : seedError(error, job.spec, catalog);
     },
@@ -276,8 +293,7 @@ function notStored({ store }: StoreJob, cause: string): StoreOutcome {
 
 async function workerDied(spec: SeedSpec, cause: string, catalog: Catalog): Promise<SeedError> {
   const { reproduce } = await seedError(null, spec, catalog);
-  const seed = 'scenario' in spec ? (spec.seed ?? spec.scenario.seed) : spec.seed;
-  const message = `the worker that ran seed ${seed} died (${cause})`;
+  const message = `the worker that ran seed ${seedOf(spec)} died (${cause})`;
   const hint = reproduce === null ? '' : `; to run it alone: ${reproduce}`;
   return { error: new FaultlineError('worker-died', message + hint), reproduce };
 }

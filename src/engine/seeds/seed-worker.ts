@@ -7,10 +7,13 @@ import { quietContext } from '../context.ts';
 import { runWatched } from '../coverage/watched-seed.ts';
 import { serializeError } from '../pool/serialized-error.ts';
 import type { JobHandler } from '../pool/worker.ts';
-import type { Provisional } from './seed.ts';
 import type { SeedJob, StoreJob, StoreOutcome, WorkerOutcome } from './seed-loop.ts';
+import { SeedMonitor } from './seed-monitor.ts';
 
 export const sendsHeartbeats = true;
+
+/** Most seeds end sooner, and never report their status. */
+const STATUS_MS = 1000;
 
 async function store({ store }: StoreJob, catalog: Catalog, signal: AbortSignal): Promise<StoreOutcome> {
   const notes: string[] = [];
@@ -23,18 +26,24 @@ async function handle(
   job: SeedJob | StoreJob,
   catalog: Catalog,
   signal: AbortSignal,
-  onProvisional: (provisional: Provisional) => void,
+  sendInterim: (interim: WorkerOutcome) => void,
 ): Promise<WorkerOutcome> {
+  const monitor = new SeedMonitor();
+  const sendStatus = (): void => sendInterim({ status: monitor.status });
+  const timer = 'store' in job ? undefined : setInterval(sendStatus, STATUS_MS).unref();
   try {
     if ('store' in job) return await store(job, catalog, signal);
     if (job.check !== undefined) await adoptCheck(job.check, catalog);
-    const outcome = await runWatched(job, { catalog, deadline: signal, onProvisional });
+    const outcome = await runWatched(job, { catalog, deadline: signal, monitor, onProvisional: sendInterim });
     const { result } = outcome;
     const isHung = result.anomalies.some(({ checker }) => checker === HANG);
-    if (result.causes?.some(({ code }) => code === 'interrupted') && !isHung) return null;
-    return outcome;
+    if (isHung || !result.causes?.some(({ code }) => code === 'interrupted')) return outcome;
+    sendStatus();
+    return null;
   } catch (thrown) {
     return { error: serializeError(thrown) };
+  } finally {
+    clearInterval(timer);
   }
 }
 

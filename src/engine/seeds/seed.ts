@@ -36,6 +36,7 @@ import type { KnownFailure } from '../fix/variant-runner.ts';
 import { scheduleWarnings } from '../schedule-warnings.ts';
 import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
+import type { SeedMonitor } from './seed-monitor.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
   hasDoubtfulAnomalies,
@@ -89,6 +90,11 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   );
 }
 
+/** The number by which a soak knows the seed. */
+export function seedOf(spec: SeedSpec): number {
+  return 'scenario' in spec ? (spec.seed ?? spec.scenario.seed) : spec.seed;
+}
+
 export function mayExtendRecovery(spec: SeedSpec): boolean {
   return 'input' in spec
     ? spec.open !== 'default' && isRecoveryOpen(spec.input)
@@ -113,6 +119,7 @@ export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder' | 'w
   readonly shortens?: boolean | undefined;
   /** Do not replay a failure: the caller will store it, and that run is the replay. */
   readonly storesFailure?: boolean | undefined;
+  readonly monitor?: SeedMonitor;
   onProvisional?(provisional: Provisional): void;
 }
 
@@ -126,7 +133,8 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const isSampled = 'input' in spec && spec.open !== 'default';
   const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
   const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
-  const request = { scenario, ...plan, catalog, signal, ...(recorder && { recorder }), recordTrace };
+  const observers = { ...(recorder && { recorder }), ...options.monitor?.hooks(scenario) };
+  const request = { scenario, ...plan, catalog, signal, ...observers, recordTrace };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
   const longest = { ...whole, ...longer.at(-1) };

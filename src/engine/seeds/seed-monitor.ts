@@ -1,0 +1,68 @@
+/** Follows the runs of one simulated seed, so that a worker can report how far the seed has got. */
+import type { Cluster } from '../../core/cluster.ts';
+import type { Scenario } from '../../core/scenario.ts';
+import type { Progress, RunRequest } from '../../run.ts';
+import type { SeedStatus } from '../../views/seed-status.ts';
+
+const NS_PER_S = 1e9;
+const STARTING = 'starting the nodes';
+
+export class SeedMonitor {
+  #scenario: Scenario | undefined;
+  #time: Pick<Cluster['time'], 'nowNs'> | undefined;
+  #progress: Progress | undefined;
+  /** The latest step before the load that the run has reported. */
+  #step = STARTING;
+  #beginNs = 0;
+  #isRerun = false;
+
+  /** The callbacks for the runs of this scenario. They only read, so they cannot change a trace. */
+  hooks(scenario: Scenario): Pick<RunRequest, 'onPhase' | 'onRestart' | 'onCluster' | 'onBegin'> {
+    this.#scenario = scenario;
+    return {
+      onPhase: (step) => {
+        this.#reset();
+        this.#step = step;
+      },
+      onRestart: (changed) => {
+        this.#scenario = changed;
+      },
+      onCluster: ({ time }) => {
+        this.#reset();
+        this.#time = time;
+      },
+      onBegin: (progress) => {
+        this.#progress = progress;
+        this.#beginNs = progress.nowNs();
+      },
+    };
+  }
+
+  get status(): SeedStatus {
+    const nowNs = this.#time?.nowNs() ?? 0;
+    const { ok = 0, fail = 0, info = 0 } = this.#progress?.counts() ?? {};
+    return {
+      phase: this.#phaseAt(nowNs),
+      simulatedMs: nowNs / 1e6,
+      operations: ok + fail + info,
+      isRerun: this.#isRerun,
+      ...(this.#scenario && { scenario: this.#scenario }),
+    };
+  }
+
+  #reset(): void {
+    this.#isRerun ||= this.#progress !== undefined;
+    this.#progress = undefined;
+    this.#time = undefined;
+    this.#step = STARTING;
+  }
+
+  #phaseAt(nowNs: number): string {
+    if (this.#progress === undefined) return this.#step;
+    const { loadDelayS = 0, timeLimitS, nemeses } = this.#scenario!;
+    const elapsedS = (nowNs - this.#beginNs) / NS_PER_S;
+    if (elapsedS < loadDelayS) return 'warm-up';
+    if (elapsedS < loadDelayS + timeLimitS) return 'load';
+    return nemeses.length === 0 ? 'finishing' : 'recovery';
+  }
+}
