@@ -116,6 +116,8 @@ export class StateLog {
       this.#isReading = false;
       if (this.#leader !== leader) return;
       if (log.hasPurged(this.#applied, this.#since)) this.#reload();
+      // After a truncation, the log may end below the high watermark. Such a read returns at once.
+      else if (batches.length === 0) return;
       else this.#apply(batches);
       this.#read();
     });
