@@ -14,6 +14,7 @@ import { EXIT } from '../../src/core/verdict/verdict.ts';
 import docker from '../../src/deployments/docker.ts';
 import { PROJECT } from '../paths.ts';
 import { drawnBugs } from './docker-bugs/draw.ts';
+import { type ReportedAnomaly, showsBug } from './docker-bugs/finding.ts';
 import type { Bench, Row } from './main.ts';
 import { runMetered } from './shared/metered-command.ts';
 import { selected } from './shared/parts.ts';
@@ -26,11 +27,13 @@ const RESULTS = 'docker-bugs';
 interface Subject {
   readonly system: string;
   readonly bug?: string;
+  readonly caughtBy?: string;
 }
 
 /** The fields of `soak --json` that are read here. A command that is rejected has only `error`. */
 interface SoakOutput {
   readonly reasons?: readonly string[];
+  readonly anomalies?: readonly ReportedAnomaly[];
   readonly error?: { readonly code: string; readonly message: string };
   readonly totals?: { readonly seeds: number };
 }
@@ -52,7 +55,8 @@ async function warmUp(root: string, cwd: string): Promise<void> {
   warmedRoots.add(root);
 }
 
-async function measureSoak({ system, bug }: Subject, root: string, cwd: string): Promise<Measurement> {
+async function measureSoak(subject: Subject, root: string, cwd: string): Promise<Measurement> {
+  const { system, bug, caughtBy = '' } = subject;
   mkdirSync(cwd, { recursive: true });
   await warmUp(root, cwd);
   const budgetS = bug === undefined ? BUDGETS_S.correct : BUDGETS_S.bug;
@@ -62,15 +66,17 @@ async function measureSoak({ system, bug }: Subject, root: string, cwd: string):
   const { exitCode, stdout, all } = await runMetered({ root, cwd }, args);
   const wallS = (performance.now() - startMs) / 1000;
   writeFileSync(path.join(cwd, 'output.txt'), all);
-  const { reasons = [], error, totals } = JSON.parse(stdout) as SoakOutput;
+  const { reasons = [], anomalies = [], error, totals } = JSON.parse(stdout) as SoakOutput;
   // A lost engine says nothing about the build, so it must not be cached as a miss.
   if (error !== undefined) await checkEngine();
+  const isOtherFailure = exitCode === EXIT.invalid && !showsBug(anomalies, caughtBy);
   // The last seed may end after the budget, and its failure then comes too late.
-  const isFound = exitCode === EXIT.invalid && wallS <= budgetS;
+  const isFound = exitCode === EXIT.invalid && !isOtherFailure && wallS <= budgetS;
   const isExpected = bug === undefined ? exitCode === EXIT.valid : isFound;
   if (isExpected) rmSync(cwd, { recursive: true });
   const figures = {
     [bug === undefined ? 'isValid' : 'isFound']: Number(isExpected),
+    ...(bug !== undefined && { isOtherFailure: Number(isOtherFailure) }),
     isError: Number(error !== undefined),
     wallS,
     seeds: totals?.seeds ?? 0,

@@ -15,6 +15,8 @@ const SIMULATOR_CHECKERS: readonly string[] = ['invariants', 'testimony'];
 export interface DrawnBug {
   readonly system: string;
   readonly bug: string;
+  /** The checker that the bug declares. */
+  readonly caughtBy: string;
 }
 
 /** A bug that declares nemeses needs at least one that Docker has. Triggers need the simulator. */
@@ -36,13 +38,15 @@ export async function drawnBugs(salt: string, catalog: Catalog): Promise<DrawnBu
     const possible = nemeses
       .filter(({ needs }) => needs.every((need) => capabilities.includes(need)))
       .map(({ name }) => name);
-    const reachable: string[] = [];
-    for (const bug of catalog.bugNames(target))
-      if (isReachable((await catalog.findBug(target, bug)).plugin, possible)) reachable.push(bug);
-    const rank = (bug: string): string =>
+    const reachable: DrawnBug[] = [];
+    for (const bug of catalog.bugNames(target)) {
+      const { plugin } = await catalog.findBug(target, bug);
+      if (isReachable(plugin, possible)) reachable.push({ system, bug, caughtBy: plugin.caughtBy });
+    }
+    const rank = ({ bug }: DrawnBug): string =>
       createHash('sha256').update(`${salt} ${system} ${bug}`).digest('hex');
     reachable.sort((a, b) => (rank(a) < rank(b) ? -1 : 1));
-    drawn.push(...reachable.slice(0, BUGS_PER_SYSTEM).map((bug) => ({ system, bug })));
+    drawn.push(...reachable.slice(0, BUGS_PER_SYSTEM));
   }
   return drawn;
 }
