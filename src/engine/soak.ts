@@ -168,9 +168,6 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);
   const invalid = firstInvalid();
   const searched = search?.finalSummary();
-  for (const name of request.recipes ?? [])
-    if (!searched?.recipes.some((each) => each.name === name))
-      observer.note(`faultline: the recipe ${name} does not apply to this system, deployment and options`);
   for (const { error } of errors) {
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);

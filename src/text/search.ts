@@ -15,6 +15,7 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
   const untried = valid === false ? [] : untriedRecipes(search);
   const untriedNames = untried.map(({ name, seeds }) => (seeds > 0 ? `${name} (on some workloads)` : name));
   const seedsMin = untried.reduce((sum, { missingSeeds }) => sum + missingSeeds, results.length);
+  const advice = search.named === undefined ? 'name them with --recipe, or ' : '';
   const failing = results.flatMap((seed) => (seed.valid === false && seed.recipe) || []);
   const inconclusive = run.filter(({ seeds, unknownSeeds }) => unknownSeeds === seeds);
   const line = (title: string, items: readonly string[]): string[] =>
@@ -31,7 +32,7 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
       'ran, but gave no verdict',
       inconclusive.map(({ name }) => name),
     ),
-    ...line(`not tried (name them with --recipe, or run at least ${grouped(seedsMin)} seeds)`, untriedNames),
+    ...line(`not tried (${advice}run at least ${grouped(seedsMin)} seeds)`, untriedNames),
     ...line('left out on this deployment', omittedByNeed(search)),
   ];
 }

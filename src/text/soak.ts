@@ -26,6 +26,7 @@ import { unfinishedSeedLines } from './running-seed.ts';
 import { searchLines, untriedText } from './search.ts';
 import {
   fewWritesWarnings,
+  inapplicableWarnings,
   outageTraits,
   qualifiedVerdict,
   seedEgressWarnings,
@@ -66,7 +67,10 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     headline(soak, paint),
-    ...warningLines([...recoveryWarnings(notes), ...fewWritesWarnings(soak)], paint),
+    ...warningLines(
+      [...recoveryWarnings(notes), ...fewWritesWarnings(soak), ...inapplicableWarnings(soak)],
+      paint,
+    ),
     ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),

@@ -7,7 +7,7 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLivenessOnly } from '../core/verdict/warnings.ts';
 import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
-import { untriedRecipes } from '../views/search.ts';
+import { inapplicableText, untriedRecipes } from '../views/search.ts';
 import type { SeedResult, SoakResult } from '../views/seed.ts';
 import { grouped, plural, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
@@ -140,6 +140,12 @@ export function fewWritesWarnings({ valid, results }: SoakResult): string[] {
   ];
 }
 
+/** The user may otherwise take the verdict for one about all the recipes that were named. */
+export function inapplicableWarnings({ valid, search }: SoakResult): string[] {
+  const { inapplicable = [] } = search?.named ?? {};
+  return valid === false ? [] : inapplicable.map((each) => `the recipe ${inapplicableText(each)}`);
+}
+
 export function soakWarnings(soak: SoakResult): string[] {
   const { valid, results } = soak;
   const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
@@ -148,6 +154,7 @@ export function soakWarnings(soak: SoakResult): string[] {
   return [
     ...ofRecovery,
     ...fewWritesWarnings(soak),
+    ...inapplicableWarnings(soak),
     ...untriedWarnings(soak),
     ...seedWarnings(results),
     ...soakOutageWarnings(soak),

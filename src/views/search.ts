@@ -26,7 +26,18 @@ export interface RecipeCoverage {
   readonly missingSeeds: number;
 }
 
+export interface InapplicableRecipe {
+  readonly name: string;
+  readonly reason: string;
+}
+
+export function inapplicableText({ name, reason }: InapplicableRecipe): string {
+  return `${name} does not apply, because ${reason}`;
+}
+
 export interface SearchSummary {
+  /** Set if the user has named the recipes. */
+  readonly named?: { readonly inapplicable: readonly InapplicableRecipe[] };
   /** Set if the target is a server, and a seed has shown its traffic. */
   readonly topology?: Topology;
   /** The recipes that apply to the system and to the user's options. */

@@ -1,12 +1,42 @@
 /** Selects the recipes whose preconditions a system meets, and that override none of the user's options. */
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
-import { openOptions } from './open-options.ts';
+import { type OpenOptions, openOptions } from './open-options.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
 import { RECIPES } from './recipes.ts';
 
 /** The recipes for the user's own timing stand in for all others with faults, and share this weight. */
 const GIVEN_TIMING_WEIGHT = 80;
+
+const PRECONDITIONS: Readonly<Record<NonNullable<Recipe['requires']>, string>> = {
+  replicas: 'replicas (nodes that run the same program and talk as peers)',
+  dependencies: 'dependencies (nodes that another node calls)',
+  stores: 'stores (nodes that hold data)',
+  workers: 'workers (nodes that call a dependency, but get no requests)',
+  rareCalls: 'a rename, truncation or removal of a file that earlier seeds seldom reached',
+};
+
+const DECISIONS: Readonly<Record<keyof OpenOptions, string>> = {
+  faults: 'the faults',
+  victims: 'the victims of faults',
+  steps: 'the faults or their timing',
+  timing: 'the faults or their timing',
+  load: 'the load',
+  recovery: 'the recovery period',
+};
+
+/** Why `applicableRecipes` omits the recipe. */
+export function whyInapplicable(
+  { requires, decides, envWeight }: Recipe,
+  open: OpenOptions,
+  facts: SystemFacts | undefined,
+): string {
+  if (facts === undefined && envWeight === undefined) return 'it is only for servers';
+  if (facts !== undefined && requires !== undefined && facts[requires].length === 0)
+    return `it needs ${PRECONDITIONS[requires]}, and the soak has seen none`;
+  const given = new Set(decides.filter((each) => !open[each]).map((each) => DECISIONS[each]));
+  return `your options or the target decide ${[...given].join(' and ')}`;
+}
 
 /** Returns each recipe with its weight. `facts` is undefined unless the target is a server. */
 export function applicableRecipes(

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { BURST } from '../../core/burst.ts';
+import { searchLines } from '../../text/search.ts';
+import { inapplicableWarnings } from '../../text/warnings.ts';
 import { WAIT } from '../pool/batch.ts';
 import { OrderedSearch, recipeName, Search } from './search.ts';
 
@@ -48,7 +50,26 @@ it('follows only the selected recipes, after the bursts that show the topology',
   expect(names.filter((name) => name === 'burst').length).toBeLessThanOrEqual(2);
   expect(new Set(names)).toEqual(new Set(['burst', 'brief-crashes', 'long-faults']));
   expect(new Set(names.filter((name) => name !== 'burst').slice(0, 2)).size).toBe(2);
-  expect(() => specsWith({ selected: ['rare-file-calls'] })).toThrow('none of rare-file-calls applies');
+});
+
+it.each([
+  ['backlog', {}, 'backlog does not apply, because it needs workers'],
+  [
+    'long-faults',
+    { rate: 5 },
+    'long-faults does not apply, because your options or the target decide the load',
+  ],
+  ['branch', { rate: 5 }, 'branch does not apply, because it continues an earlier valid seed'],
+])('says why it rejects --recipe %s with %j', (name, input, reason) => {
+  expect(() => specsWith({ selected: [name], input })).toThrow(reason);
+});
+
+it('warns of a named recipe that does not apply, and does not advise naming the others', () => {
+  const target = { kind: 'server', nodeCount: 3 };
+  const { summary } = new Search({ target: 'any' }, target, 0, 9, undefined, ['backlog', 'long-faults']);
+  const soak = { valid: true, results: [], search: summary };
+  expect(inapplicableWarnings(soak)).toEqual([expect.stringMatching(/^the recipe backlog .* needs workers/)]);
+  expect(searchLines(soak).join()).toMatch(/not tried \(run at least \d seeds\): .*long-faults/);
 });
 
 it('branches early, just after the rarest state', () => {

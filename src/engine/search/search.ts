@@ -22,16 +22,22 @@ import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
 import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
-import type { SearchSummary, Topology } from '../../views/search.ts';
+import {
+  type InapplicableRecipe,
+  inapplicableText,
+  type SearchSummary,
+  type Topology,
+} from '../../views/search.ts';
 import { isVoidBurst, type SeedResult } from '../../views/seed.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import { positionedJob, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL } from '../seeds/swarm.ts';
-import { applicableRecipes } from './applicable-recipes.ts';
+import { applicableRecipes, whyInapplicable } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
+import { openOptions } from './open-options.ts';
 import { RareCalls } from './rare-calls.ts';
 import { expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
@@ -126,6 +132,7 @@ export class Search {
     return {
       recipes,
       ...(omitted.length > 0 && { omitted }),
+      ...(this.#selected && { named: { inapplicable: this.#inapplicable() } }),
       ...(this.#observed && { topology: this.#observed }),
     };
   }
@@ -206,6 +213,21 @@ export class Search {
     return isProbe || (this.#selected?.includes(recipe.name) ?? true);
   }
 
+  /** The named recipes that cannot run. */
+  #inapplicable(): InapplicableRecipe[] {
+    const [weights, facts] = [this.#weights(), this.#facts()];
+    const applicable = applicableRecipes(this.#input, this.#target, facts);
+    const reasonFor = (recipe: Recipe): string => {
+      if (!applicable.has(recipe))
+        return whyInapplicable(recipe, openOptions(this.#input, this.#target), facts);
+      const needs = this.#unmetNeeds(recipe);
+      if (needs.length > 0) return `this deployment has no ${needs.join(' or ')}`;
+      return 'it continues an earlier valid seed, and there is none';
+    };
+    const omitted = (this.#selected ?? []).map(recipeNamed).filter((recipe) => !weights.has(recipe));
+    return omitted.map((recipe) => ({ name: recipe.name, reason: reasonFor(recipe) }));
+  }
+
   #unmetNeeds(recipe: Recipe): readonly string[] {
     if (this.#real === undefined) return [];
     const capabilities = this.#real.capabilities.filter((each) => !this.#lacking.includes(each));
@@ -224,8 +246,7 @@ export class Search {
     if (weights.size === 0)
       throw new BadInputError(
         'bad-option',
-        `--recipe: none of ${this.#selected} applies to this system, deployment and options; ` +
-          'docs/reference/search.md says what each recipe needs',
+        `--recipe: ${this.#inapplicable().map(inapplicableText).join('; ')}`,
       );
     const burstRounds = this.#servesLate ? 2 : 1;
     // Two rounds must remain for faults, or the soak might end as unknown.
