@@ -186,7 +186,8 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
     stats,
   };
   const hasTestedLittle = isTolerated && errors > Math.max(TOLERATED.count, operations / 2);
-  return hasTestedLittle ? { ...result, warnings: [MOSTLY_ERRORS] } : result;
+  if (!hasTestedLittle) return result;
+  return { ...result, stats: { ...stats, hasMostlyErrors: true }, warnings: [MOSTLY_ERRORS] };
 }
 
 function groupsText(groups: readonly Group[]): string {

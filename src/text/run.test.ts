@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import { clientErrors } from '../../checkers/client-errors.ts';
 import { History } from '../core/history/history.ts';
 import { invariant } from '../core/verdict/invariant.ts';
 import { exitResults, healthResult } from '../run/cluster-results.ts';
 import { faultSummaries } from './faults.ts';
 import { Painter } from './painter.ts';
-import { checkLines, nextStepLines } from './run.ts';
+import { checkLines, headline, nextStepLines } from './run.ts';
 
 const paint = new Painter(false);
 
@@ -88,9 +89,37 @@ it.each([
   [42, '-'],
   [3, '✓'],
 ])('marks %i tolerated errors in 47 operations with %s', (errors, mark) => {
-  const check = { checker: 'client-errors', valid: true, summary: 'errors', anomalies: [] };
-  const lines = checkLines([{ ...check, stats: { operations: 47, errors } }], paint);
-  expect(lines).toEqual([`  ${mark} client-errors: errors`]);
+  const ops = Array.from({ length: 48 }, (_, i) => [
+    { process: 0, type: 'invoke', f: 'read', value: null },
+    { process: 0, type: 'ok', f: 'read', ...(i >= 48 - errors && { type: 'fail', error: 'unavailable' }) },
+  ]);
+  const [line] = checkLines([clientErrors().check(History.of(ops.flat()), { faults: [] })], paint);
+  expect(line).toContain(`  ${mark} client-errors: ${errors} of 47 operations`);
+});
+
+it.each([
+  ['api', 5e9, 2],
+  ['other', 5e9, 1],
+  ['api', 0, 1],
+])(
+  'attributes to an exit of api what follows from it, given an outage of %s from %d ns',
+  (node, fromNs, count) => {
+    const exits = exitResults([{ node: 'api', timeNs: 3e9, reason: 'exit code 1' }]);
+    const health = healthResult([{ node: 'api', probe: 'process', problem: 'is not running' }], 20e9);
+    const servedBy = [{ node, op: 7, process: 0, f: 'read' }];
+    const outage = { type: 'unavailable', message: 'silence', span: { fromNs, untilNs: 20e9 }, servedBy };
+    const lines = checkLines([...exits, health, { checker: 'a', valid: false, anomalies: [outage] }], paint);
+    expect(lines.filter((line) => line.endsWith('consequence of the exit of api at 3.000 s'))).toHaveLength(
+      count,
+    );
+    expect(lines.join().includes('(op 7)')).toBe(count === 1);
+  },
+);
+
+it('names a branch by the seed under which a soak lists it', () => {
+  const forks = [63, 90].map((seed) => ({ atNs: seed, seed }));
+  const scenario = { target: 'raft', workload: 'register', bug: null, on: 'sim', seed: 31, forks };
+  expect(headline({ valid: false, scenario }, paint)).toMatch(/on sim, seed 90 \(a branch of seed 31\)$/);
 });
 
 it('does not credit a retried start to a restart policy', () => {

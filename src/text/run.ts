@@ -6,6 +6,7 @@
 import { quoted } from '../core/escaping/shell-word.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { exitConsequences, type FinalExit } from '../core/verdict/exit-consequences.ts';
 import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
 import { inReadingOrder, invalidInReadingOrder } from '../core/verdict/leading-anomaly.ts';
 import { isFinding } from '../core/verdict/reason.ts';
@@ -16,7 +17,7 @@ import type { RecordedRun } from '../views/seed.ts';
 import { testedName } from '../views/tested-name.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';
-import { displayPath, duration, grouped, labelled, plural, speed } from './format.ts';
+import { displayPath, duration, grouped, labelled, moment, plural, speed } from './format.ts';
 import type { Painter } from './painter.ts';
 import { qualifiedVerdict, warningLines } from './warnings.ts';
 
@@ -29,13 +30,21 @@ const MARKS = { true: '✓', false: '✗', unknown: '?' } as const;
 
 /** Announces a run before it starts. */
 export function announcement(scenario: Scenario, position?: { number: number; count: number }): string {
-  const { target, workload, bug, nodes, concurrency, rate, nemeses, on, seed } = scenario;
+  const { target, workload, bug, nodes, concurrency, rate, nemeses, on } = scenario;
   const planted = bug === null ? '' : ` with bug ${bug}`;
   const faults = nemeses.length === 0 ? 'no faults' : `faults ${nemeses.join(', ')}`;
   const limit = scenario.fitsRate ? 'up to ' : '';
   const load = `${plural(nodes, 'node')}, ${plural(concurrency, 'client')}, ${limit}${grouped(rate)} ops/s`;
   const run = position === undefined ? '' : `, run ${position.number} of ${position.count}`;
-  return `${testedName({ target, workload })}${planted} on ${on}: ${load}, ${faults}, seed ${seed}${run}`;
+  const subject = `${testedName({ target, workload })}${planted} on ${on}`;
+  return `${subject}: ${load}, ${faults}, ${seedName(scenario)}${run}`;
+}
+
+/** A soak lists a branch under the seed of its last part. The forks of a shrunk run are no such seeds. */
+function seedName(scenario: Scenario): string {
+  const { seed, forks = [] } = scenario;
+  const last = isShrunk(scenario) ? undefined : forks.at(-1);
+  return last === undefined ? `seed ${seed}` : `seed ${last.seed} (a branch of seed ${seed})`;
 }
 
 export function runLines(run: RecordedRun, paint: Painter): string[] {
@@ -63,16 +72,19 @@ export function pipeLines({ hasPipedManifests }: Scenario): string[] {
 export function headline(result: RunResult, paint: Painter): string {
   const { scenario } = result;
   const bug = scenario.bug === null ? '' : ` with bug ${scenario.bug}`;
-  const what = `${testedName(scenario)}${bug} on ${scenario.on}, seed ${scenario.seed}`;
+  const what = `${testedName(scenario)}${bug} on ${scenario.on}, ${seedName(scenario)}`;
   return `${paint.verdict(qualifiedVerdict(result.valid, [result]), result.valid)}  ${what}`;
 }
 
 /** A line for each checker, followed by its witnesses. What clients saw comes first. */
 export function checkLines(results: readonly CheckResult[], paint: Painter): string[] {
   const cause = results.flatMap(({ anomalies }) => anomalies).find(({ isLikelyCause }) => isLikelyCause);
+  const consequences = exitConsequences(results);
+  const markOf = (each: CheckResult): string =>
+    isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint);
   return [...new Set([...invalidInReadingOrder(results), ...results])].flatMap((each, i) => [
-    `  ${isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
-    ...witnessLines(each, paint),
+    `  ${markOf(each)} ${each.checker}: ${each.summary}`,
+    ...witnessLines(each, consequences, paint),
     ...(i === 0 && cause !== undefined ? [`      likely cause: ${cause.message}`] : []),
     ...assertionLines(each.assertions ?? []),
   ]);
@@ -87,19 +99,21 @@ function isOverruled({ checker, valid, stats }: CheckResult, results: readonly C
   );
 }
 
-/** Errors with a known code do not fail the check, but a tick would suggest that the system was working. */
-function toleratesMostlyErrors({ checker, valid, stats }: CheckResult): boolean {
-  return (
-    checker === 'client-errors' && valid === true && 2 * Number(stats?.errors) > Number(stats?.operations)
-  );
+/** Errors with a known code do not fail a check, but a tick would suggest that the system was working. */
+function toleratesMostlyErrors({ valid, stats }: CheckResult): boolean {
+  return valid === true && stats?.hasMostlyErrors === true;
 }
 
 export function mark(valid: Verdict, paint: Painter): string {
   return paint.verdict(MARKS[String(valid) as keyof typeof MARKS], valid);
 }
 
-/** The first witness step by step, and the messages of a few more. */
-function witnessLines(check: CheckResult, paint: Painter): string[] {
+/** The first witness step by step, and the messages of a few more. A consequence needs no steps. */
+function witnessLines(
+  check: CheckResult,
+  consequences: ReadonlyMap<Anomaly, readonly FinalExit[]>,
+  paint: Painter,
+): string[] {
   const ranked = inReadingOrder(check.anomalies);
   // One witness of each type comes before a second of any.
   const firsts = ranked.filter((each) => each === ranked.find(({ type }) => type === each.type));
@@ -109,6 +123,9 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
     const parts = invariantParts(anomaly);
     const text = parts === undefined ? anomaly.message : `violated ${datedText(parts)}`;
     const line = `      ${paint.in(anomaly.type, 'red')}: ${text}`;
+    const exits = consequences.get(anomaly)?.map(({ node, atNs }) => `${node} at ${moment(atNs)}`);
+    if (exits !== undefined)
+      return [line, `        likely a consequence of the exit of ${exits.join(' and ')}`];
     return i === 0
       ? [line, ...stepLines(anomaly), ...exchangeLines(anomaly), ...servedLines(anomaly)]
       : [line];
