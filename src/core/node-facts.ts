@@ -9,6 +9,8 @@ export interface NodeFacts {
   readonly callees: readonly NodeId[];
   /** The node has written a file while it was serving. */
   readonly writesFiles: boolean;
+  /** Set in the simulator if a native program of the node has started a second thread. */
+  readonly hasThreads?: true;
   /** No fault may hit the node, as with a job that has finished. */
   readonly isSpared: boolean;
 }

@@ -26,6 +26,7 @@ import {
 import type { RunningSeed } from '../views/seed-status.ts';
 import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
+import { localBurstCommand, servedWithThreads } from './local-burst.ts';
 import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { failoverSeeds } from './search/failover-seeds.ts';
@@ -116,6 +117,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const unfinished = new Map<number, RunningSeed>();
   const noteRuntimes = (scenario: Scenario): void =>
     noteFallbacks(scenario, catalog, (text) => observer.note(`faultline: ${text}`));
+  const threaded: Scenario[] = [];
   let isAbandoned = false;
   await runSeeds(
     {
@@ -152,6 +154,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         const recipe = recipeName(job.spec);
         results.push({ ...coverage.take(result), ...(recipe && { recipe }) });
         noteRuntimes(result.scenario);
+        if (servedWithThreads(result)) threaded.push(result.scenario);
         if (run !== undefined) {
           runs.set(result.seed, run);
           observer.runStored(run);
@@ -172,14 +175,17 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);
   }
+  const verdict = verdictOf({
+    results,
+    planned: budgetMs !== undefined && (deadline!.aborted || seeds === Infinity) ? null : seeds,
+    interrupted: signal.aborted,
+    isAbandoned,
+    ...(open === 'sampled' && { campaign: results, drawsFaults }),
+  });
+  const localBurst = verdict.valid === true && (await localBurstCommand(input, threaded, catalog));
   return {
-    ...verdictOf({
-      results,
-      planned: budgetMs !== undefined && (deadline!.aborted || seeds === Infinity) ? null : seeds,
-      interrupted: signal.aborted,
-      isAbandoned,
-      ...(open === 'sampled' && { campaign: results, drawsFaults }),
-    }),
+    ...verdict,
+    ...(localBurst && { localBurst }),
     subject,
     results,
     runs,

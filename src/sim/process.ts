@@ -66,6 +66,8 @@ export interface Machine {
   readonly links: Link[];
   /** The executables and Node scripts that have opened a port on it. */
   readonly programs: Set<string>;
+  /** A native program on it has started a second thread. */
+  hasThreads: boolean;
   /** The machines to which it has opened a connection or sent a datagram. */
   readonly callees: Set<NodeId>;
   process: Process | null;

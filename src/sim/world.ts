@@ -180,6 +180,7 @@ export class SimWorld {
       ),
       links: [],
       programs: new Set(),
+      hasThreads: false,
       callees: new Set(),
       process: null,
       diskLosses: 0,

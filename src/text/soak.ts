@@ -95,6 +95,15 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
+    ...threadLines(soak),
+  ];
+}
+
+function threadLines({ localBurst }: SoakResult): string[] {
+  if (localBurst === undefined) return [];
+  return [
+    labelled('threads', 'the simulator rarely finds races on memory alone, so also run a real burst:'),
+    labelled('', localBurst),
   ];
 }
 

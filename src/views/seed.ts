@@ -165,6 +165,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly coverage: SoakCoverage;
   /** Set for a guided soak. */
   readonly search?: SearchSummary;
+  /** After a valid simulated soak of a program with threads: the command for a burst on `local`. */
+  readonly localBurst?: string;
   /** The soak chose the nemeses itself, because the user named none and gave no schedule. */
   readonly drawsFaults?: boolean;
   readonly wallMs: number;

@@ -165,12 +165,13 @@ export class SimCluster implements Cluster {
   nodeFacts(): readonly NodeFacts[] | undefined {
     if (this.#system.serverOf === undefined) return undefined;
     return this.nodes.map((id) => {
-      const { programs, callees } = this.world.machine(id);
+      const { programs, callees, hasThreads } = this.world.machine(id);
       return {
         id,
         programs: [...programs],
         callees: this.nodes.filter((other) => other !== id && callees.has(other)),
         writesFiles: this.#writers.has(id),
+        ...(hasThreads && { hasThreads }),
         isSpared: this.#system.serverOf!(id)?.view?.isSpared === true,
       };
     });

@@ -78,6 +78,7 @@ function addThread(process: GuestProcess, tracee: Tracee): Thread {
   const kernelId = kernel.newId(incarnation.machine);
   const thread = new Thread(process, pidNamespace?.newId() ?? kernelId, tracee, kernelId);
   process.threads.push(thread);
+  incarnation.machine.hasThreads = true;
   return thread;
 }
 
