@@ -1,5 +1,6 @@
 /** The commands with their arguments, options and examples, as --help shows them. */
 
+import { FORMAT_NAMES } from '../formats/names.ts';
 import type { CommandSpec } from './command.ts';
 import { maelstrom } from './maelstrom/command.ts';
 import {
@@ -19,9 +20,8 @@ import { TRANSFER_GROUPS } from './options/transfer-options.ts';
 import { bisect, debug, explain, keep, shrink } from './rca-commands.ts';
 import { merge, suite } from './suite-commands.ts';
 
+const FORMAT_DOC = `${FORMAT_NAMES.slice(0, -1).join(', ')} or ${FORMAT_NAMES.at(-1)}`;
 /** How a history file is read. */
-const FORMAT_DOC =
-  'jsonl, edn, elle-json, elle-cycle, jepsen-log, call-log, csv, porcupine-json, porcupine-kv, etcd, dbcop, plume or awdit';
 const READING_OPTIONS = {
   fields: {
     list: true,

@@ -13,9 +13,12 @@ import { etcd } from './etcd.ts';
 import { type HistoryFormat, isComment } from './format.ts';
 import { jepsenLog } from './jepsen-log.ts';
 import { jsonl } from './jsonl.ts';
+import { FORMAT_NAMES, type FormatName } from './names.ts';
 import { plume } from './plume.ts';
 
-/** All formats by name, in detection order. */
+export { FORMAT_NAMES, type FormatName };
+
+/** All formats by name. */
 export const FORMATS = {
   etcd,
   dbcop,
@@ -30,12 +33,7 @@ export const FORMATS = {
   csv,
   'porcupine-kv': porcupineKv,
   edn,
-} as const satisfies Readonly<Record<string, HistoryFormat>>;
-
-/** The name of a history format that `readHistory` reads. */
-export type FormatName = keyof typeof FORMATS;
-
-export const FORMAT_NAMES = Object.keys(FORMATS) as readonly FormatName[];
+} as const satisfies Readonly<Record<FormatName, HistoryFormat>>;
 
 /** The format of that name; throws `BadInputError`. */
 export function formatNamed(name: string): FormatName {
