@@ -3,7 +3,8 @@ import { BURST } from '../../core/burst.ts';
 import { searchLines } from '../../text/search.ts';
 import { inapplicableWarnings } from '../../text/warnings.ts';
 import { WAIT } from '../pool/batch.ts';
-import { OrderedSearch, recipeName, Search } from './search.ts';
+import { recipeName } from './recipe-name.ts';
+import { OrderedSearch, Search } from './search.ts';
 
 const RARE_SEED = 5;
 

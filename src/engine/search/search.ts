@@ -41,6 +41,7 @@ import { openOptions } from './open-options.ts';
 import { RareCalls } from './rare-calls.ts';
 import { expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
+import { recipeName } from './recipe-name.ts';
 import { BRANCH_RECIPE, BURST_RECIPE, recipeNamed } from './recipes.ts';
 import { assumedTopology, type DeclaredNodes, mergedFacts, observedTopology } from './topology.ts';
 import { WarmUp } from './warm-up.ts';
@@ -268,12 +269,6 @@ function declaredNodes(target: LoadedTarget, count: number): DeclaredNodes | und
 export function branchOf(input: ScenarioInput, parent: Scenario, fork: Fork): SeedSpec {
   const scenario = { ...parent, forks: [...(parent.forks ?? []), fork] };
   return { scenario, seed: fork.seed, isRecoveryOpen: isRecoveryOpen(input) };
-}
-
-/** The recipe of a seed that the search has chosen. */
-export function recipeName(spec: SeedSpec): string | undefined {
-  if ('scenario' in spec) return spec.scenario.forks && BRANCH_RECIPE.name;
-  return typeof spec.open === 'object' ? spec.open.recipe : undefined;
 }
 
 /**

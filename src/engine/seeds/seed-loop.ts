@@ -20,7 +20,7 @@ import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, storeFailure } from '../recorded-run.ts';
-import { recipeName } from '../search/search.ts';
+import { recipeName } from '../search/recipe-name.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
 import { OverlappingSeeds } from './overlapping-seeds.ts';
 import { runRecorded } from './recorded-seed.ts';

@@ -133,8 +133,8 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const isSampled = 'input' in spec && spec.open !== 'default';
   const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
   const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
-  const observers = { ...(recorder && { recorder }), ...options.monitor?.hooks(scenario) };
-  const request = { scenario, ...plan, catalog, signal, ...observers, recordTrace };
+  const monitored = { catalog, signal, ...options.monitor?.hooks(scenario) };
+  const request = { scenario, ...plan, ...monitored, ...(recorder && { recorder }), recordTrace };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
   const longest = { ...whole, ...longer.at(-1) };
@@ -191,13 +191,13 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
   }
   announce(seedResultOf(outcome.scenario, outcome, null));
-  const shorter = options.shortens ? await shorterRun(outcome, { catalog, signal }) : undefined;
+  const shorter = options.shortens ? await shorterRun(outcome, monitored) : undefined;
   const failed = shorter ?? outcome;
   // Breakpoints may have caused the failure, and only a run without them can show that.
   const isWatched = (options.watch?.programs.length ?? 0) > 0;
   if (options.storesFailure && !isWatched) return { ...seedResultOf(failed.scenario, failed, null), seed };
   if (shorter === undefined) return { ...(await checked(outcome, last)), seed };
-  return { ...(await checked(shorter, { scenario: shorter.scenario, catalog, signal })), seed };
+  return { ...(await checked(shorter, { ...monitored, scenario: shorter.scenario })), seed };
 }
 
 /** Gives `work` a signal that aborts at the deadline, if the deadline still applies then. */

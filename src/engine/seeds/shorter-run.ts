@@ -7,7 +7,7 @@ import { type History, NONE } from '../../core/history/history.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
-import { type RunOutcome, run } from '../../run.ts';
+import { type RunOutcome, type RunRequest, run } from '../../run.ts';
 import { anomaliesOf, type CheckerAnomaly } from '../../views/seed.ts';
 import { areOpen } from '../search/open-options.ts';
 
@@ -25,7 +25,7 @@ export function isTimeLimitOpen({ timeLimitS, quiet, rotates, schedule }: Scenar
 /** A run with a lower time limit and the same types of anomalies, if one attempt finds it. */
 export async function shorterRun(
   failed: RunOutcome,
-  options: { readonly catalog: Catalog; readonly signal: AbortSignal },
+  options: Omit<RunRequest, 'scenario'> & { readonly catalog: Catalog; readonly signal: AbortSignal },
 ): Promise<RunOutcome | undefined> {
   const { scenario, history, evidence } = failed;
   if (options.signal.aborted || isHung(failed) || failed.isTooSlow || evidence.isAborted) return undefined;
