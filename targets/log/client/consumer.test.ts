@@ -37,3 +37,15 @@ it.each([
   poll(0);
   expect({ fetched, offsets }).toEqual({ fetched: expected, offsets: [0, 4, 0] });
 });
+
+it('a poll with a small fetch size requests more after a long series of markers', () => {
+  const broker = brokerWith([...Array(20).fill(null), 7], []);
+  const sizes: number[] = [];
+  const request = (to, fetch, done) => {
+    sizes.push(fetch.bytesMax);
+    broker.request(to, fetch, done);
+  };
+  const consumer = new Consumer({ ...broker, request }, { waitMs: 0, bytesMax: 50 });
+  consumer.poll([{ partition: 1, offset: 0 }], () => {});
+  expect(sizes).toEqual([...Array(16).fill(50), ...Array(5).fill(1 << 20)]);
+});

@@ -7,6 +7,11 @@ import type { Fetched, Position, Reply } from '../requests.ts';
 import type { BrokerClient } from './broker-client.ts';
 
 const FETCH_BYTES = 1 << 20;
+/**
+ * After this many responses without a record, a poll ignores its `bytesMax`. One batch at a time, a long
+ * series of aborted batches would outlast the caller's timeout on every attempt.
+ */
+const SMALL_FETCHES_MAX = 16;
 
 export type Isolation = 'committed' | 'uncommitted';
 
@@ -85,15 +90,16 @@ export class Consumer {
   }
 
   /** Fetches from one leader. If it no longer leads all the partitions, fetches each separately. */
-  #fetch(positions: readonly Position[], done: (polled: readonly Polled[]) => void): void {
-    const { bytesMax = FETCH_BYTES, isolation, onReset, waitMs } = this.#options;
+  #fetch(positions: readonly Position[], done: (polled: readonly Polled[]) => void, emptyCount = 0): void {
+    const { isolation, onReset, waitMs } = this.#options;
+    const bytesMax = emptyCount < SMALL_FETCHES_MAX ? (this.#options.bytesMax ?? FETCH_BYTES) : FETCH_BYTES;
     const isStable = isolation !== 'uncommitted';
     const seen = onReset === undefined ? null : this.#seen;
     const request = { kind: 'fetch', positions, isStable, seen, bytesMax, waitMs } as const;
     const destination = this.#link.leaderOf(positions[0]!.partition);
     const onReply = (reply: Reply) => {
       if (reply.kind === 'refused' && reply.why === 'not-leader') this.#fetchEach(positions, done);
-      else this.#onFetched(positions, reply, done);
+      else this.#onFetched(positions, reply, done, emptyCount);
     };
     this.#link.request(destination, request, onReply, positions.length > 1 ? ['not-leader'] : []);
   }
@@ -108,7 +114,12 @@ export class Consumer {
       });
   }
 
-  #onFetched(positions: readonly Position[], reply: Reply, done: (polled: readonly Polled[]) => void): void {
+  #onFetched(
+    positions: readonly Position[],
+    reply: Reply,
+    done: (polled: readonly Polled[]) => void,
+    emptyCount: number,
+  ): void {
     if (reply.kind === 'fetched') {
       this.#seen = reply.partitions[0]?.seen ?? this.#seen;
       const polled = reply.partitions.map((fetched) => {
@@ -123,6 +134,7 @@ export class Consumer {
         this.#fetch(
           positions.map((position) => movedBy(position, polled)),
           done,
+          emptyCount + 1,
         );
       return;
     }
