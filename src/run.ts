@@ -80,8 +80,9 @@ import { maskOf } from './run/mask.ts';
 import { withMissedRoles } from './run/missed-roles.ts';
 import { withNativeFallback } from './run/native-fallback.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
+import { OverloadDetector } from './run/overload.ts';
 import { observedRecoveryNotes } from './run/recovery-bounds.ts';
-import { RecoveryExtension } from './run/recovery-extension.ts';
+import { RecoveryExtension, type RunSoFar } from './run/recovery-extension.ts';
 import { RecoveryPeriods } from './run/recovery-periods.ts';
 import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
 import { type LiveRun, plannedSchedule, scheduleOf } from './run/schedule.ts';
@@ -130,6 +131,8 @@ export interface RunRequest extends LearningReports {
   readonly longerRecoveries?: readonly RecoveryPeriod[];
   /** Called at each such extension, with the run so far and the checks that it has failed. */
   onExtend?(soFar: RunOutcome): void;
+  /** With `longerRecoveries`: the run skips its final reads if it has a final anomaly before them. */
+  readonly endsAtFailure?: boolean | undefined;
   /** Retain each trace entry, to compare two runs. */
   readonly recordTrace?: boolean;
   /** Set if further real runs follow this one. */
@@ -332,15 +335,26 @@ async function runAssembled(
   request.onCluster?.(cluster);
   const eventCount = parts.deployment.deterministic ? () => cluster.trace?.length ?? 0 : undefined;
   const shortRecovery = given.shortRecovery && new ShortRecovery(withFirstRecovery(given), eventCount);
-  const fittedRate =
-    given.fitsRate && plan === undefined
-      ? new FittedRate(given.rate, () => cluster.isSaturated === true)
-      : undefined;
   const periods = new RecoveryPeriods(given, (hasFinalReads) => {
     if (!extension) return undefined;
     const decide = (): RecoveryPeriod | undefined => nextPeriod(stage, extension, logs, hasFinalReads);
     return cluster.time.unguarded ? cluster.time.unguarded(decide) : decide();
   });
+  const overload = new OverloadDetector({
+    nemeses: parts.nemeses,
+    opTimeoutNs: given.opTimeoutS * 1e9,
+    isRecoveryExtended: () => periods.isExtended,
+  });
+  const fittedRate =
+    given.fitsRate && plan === undefined
+      ? new FittedRate(given.rate, () => cluster.isSaturated === true, overload)
+      : undefined;
+  let hasFailedEarly: boolean | undefined;
+  const skipsFinalReads = (): boolean => {
+    if (!extension || !request.endsAtFailure) return false;
+    hasFailedEarly ??= hasFinalAnomaly(stage, extension, logs);
+    return hasFailedEarly;
+  };
   const stage: Stage = {
     request,
     parts,
@@ -350,6 +364,7 @@ async function runAssembled(
     shortRecovery,
     fittedRate,
     periods,
+    skipsFinalReads,
     userErrors,
     mask,
     fileGuard,
@@ -361,7 +376,8 @@ async function runAssembled(
       // A server may write its file late, or only when it stops.
       fileGuard?.saveChangedFiles();
     });
-  const { scenario } = periods;
+  const mayCover = extension && !parts.deployment.deterministic && !request.signal?.aborted;
+  const scenario = mayCover ? withCoveringPeriod(stage, extension, logs) : periods.scenario;
   const lastWords = cluster.lastWords?.() ?? [];
   const { starved = [], egress, undecodedLinks = [] } = cluster;
   const evidence: RunEvidence = {
@@ -371,6 +387,7 @@ async function runAssembled(
     nemeses: testedNemeses(parts.nemeses, request).map(({ name }) => name),
     accesses: history.accesses,
     ...(history.notation !== undefined && { notation: history.notation }),
+    ...(hasFailedEarly && { incomplete: NO_FINAL_READS }),
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),
@@ -431,6 +448,45 @@ function shortRecoveryEnd({ shortRecovery, periods }: Stage): Pick<RunOutcome, '
   return endNs === undefined || periods.isExtended ? {} : { shortRecoveryEndNs: endNs };
 }
 
+/** Undefined if the checkers have nothing to check. */
+function runSoFar(stage: Stage, logs: readonly LogLine[]): RunSoFar | undefined {
+  const { parts, cluster, history, periods } = stage;
+  const { isExternal } = traitsOf(parts.target.plugin);
+  const evidence = { historyLines: history.length, logLines: logs.length, isExternal };
+  if (!isCheckable(evidence, countOutcomes(history))) return undefined;
+  const faults = faultsOf(history, parts.nemeses);
+  return {
+    scenario: periods.scenario,
+    history,
+    faults,
+    evidence,
+    durationMs: cluster.time.nowNs() / 1e6,
+    ...shortRecoveryEnd(stage),
+    logs,
+    results: nodeResults(stage, faults),
+  };
+}
+
+const NO_FINAL_READS = 'the run skipped its final reads, because it had already failed';
+
+function hasFinalAnomaly(stage: Stage, extension: RecoveryExtension, logs: readonly LogLine[]): boolean {
+  const soFar = runSoFar(stage, logs);
+  if (soFar === undefined) return false;
+  return extension.hasFinalAnomaly({ ...soFar, evidence: { ...soFar.evidence, incomplete: NO_FINAL_READS } });
+}
+
+/** The scenario by which a real run is checked. */
+function withCoveringPeriod(stage: Stage, extension: RecoveryExtension, logs: readonly LogLine[]): Scenario {
+  const { scenario } = stage.periods;
+  const soFar = runSoFar(stage, logs);
+  const recoveryS = soFar && extension.coveringPeriod(soFar)?.recoveryS;
+  if (recoveryS === undefined) return scenario;
+  stage.request.onNote?.(
+    `the system was unavailable for over ${scenario.recoveryS} s, but recovered within ${recoveryS} s`,
+  );
+  return { ...scenario, recoveryS };
+}
+
 /** Checks the run so far, and returns the longer recovery period that it gets, if any. */
 function nextPeriod(
   stage: Stage,
@@ -438,25 +494,13 @@ function nextPeriod(
   logs: readonly LogLine[],
   hasFinalReads: boolean,
 ): RecoveryPeriod | undefined {
-  const { request, parts, cluster, history, periods, mask } = stage;
-  const faults = faultsOf(history, parts.nemeses);
-  const { isExternal } = traitsOf(parts.target.plugin);
-  const evidence = { historyLines: history.length, logLines: logs.length, isExternal };
-  const durationMs = cluster.time.nowNs() / 1e6;
-  const soFar = {
-    scenario: periods.scenario,
-    history,
-    faults,
-    evidence,
-    durationMs,
-    ...shortRecoveryEnd(stage),
-  };
-  const counts = countOutcomes(history);
-  if (!isCheckable(evidence, counts)) return undefined;
-  const decision = extension.decide({ ...soFar, logs, results: nodeResults(stage, faults) }, hasFinalReads);
-  if (decision === undefined) return undefined;
-  const record = { ...soFar, ...mask.messages({ results: decision.failed }) };
-  const outcome = { ...record, ...verdictOfRun(record), counts, trace: undefined };
+  const { request, cluster, history, mask } = stage;
+  const soFar = runSoFar(stage, logs);
+  const decision = soFar && extension.decide(soFar, hasFinalReads);
+  if (soFar === undefined || decision === undefined) return undefined;
+  const { logs: _logs, ...unlogged } = soFar;
+  const record = { ...unlogged, ...mask.messages({ results: decision.failed }) };
+  const outcome = { ...record, ...verdictOfRun(record), counts: countOutcomes(history), trace: undefined };
   if (cluster.time.afterEvent) cluster.time.afterEvent(() => request.onExtend?.(outcome));
   else request.onExtend?.(outcome);
   return decision.period;
@@ -613,6 +657,7 @@ interface Stage {
   readonly shortRecovery: ShortRecovery | undefined;
   readonly fittedRate: FittedRate | undefined;
   readonly periods: RecoveryPeriods;
+  readonly skipsFinalReads: () => boolean;
   readonly userErrors: UserErrors;
   readonly mask: EnvironmentMask;
   readonly fileGuard: UserFileGuard | undefined;
@@ -637,6 +682,7 @@ async function drive({
   shortRecovery,
   fittedRate,
   periods,
+  skipsFinalReads,
   userErrors,
   mask,
 }: Stage): Promise<FaultlineError | undefined> {
@@ -653,6 +699,7 @@ async function drive({
       shortRecovery,
       fittedRate,
       periods,
+      skipsFinalReads,
     }),
     concurrency: scenario.concurrency,
     cluster,
@@ -671,7 +718,7 @@ async function drive({
       const shown = mayQuote && op.type !== 'invoke' ? mask.messages(op) : op;
       const index = history.append(shown);
       if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;
-      if (op.process !== 'nemesis' && op.type === 'invoke') fittedRate?.onInvocation(op.timeNs);
+      fittedRate?.observe(op);
       cluster.observe?.(op);
       op.index = index;
       recorder?.op(shown === op ? op : { ...shown, index });

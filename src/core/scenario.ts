@@ -80,7 +80,7 @@ export interface Scenario extends KeyPoolOptions {
   readonly concurrency: number;
   /** Operations per second that all clients together attempt. */
   readonly rate: number;
-  /** Real runs: `rate` is an upper limit, and the load falls below it while the machine is saturated. */
+  /** Real runs: `rate` is an upper limit, and the load falls below it while the machine is overloaded. */
   readonly fitsRate?: true;
   /** The rate after the time limit, if it differs. */
   readonly recoveryRate?: number;

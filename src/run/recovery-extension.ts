@@ -5,7 +5,9 @@
  */
 import type { Catalog } from '../catalog.ts';
 import { lastHealMs } from '../core/faults/fault-record.ts';
+import { clientRequests, showsProgress } from '../core/liveness/requests.ts';
 import { isSimulated, type RecoveryPeriod, type Scenario } from '../core/scenario.ts';
+import { NS_PER_S } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
@@ -38,7 +40,8 @@ export class RecoveryExtension {
     catalog: Catalog,
   ): Promise<RecoveryExtension> {
     const checkers = new Map<number, readonly Checker[]>();
-    for (const { recoveryS } of [scenario, ...periods.slice(0, -1)]) {
+    // Only a real run is checked during its last period.
+    for (const { recoveryS } of [scenario, ...(isSimulated(scenario) ? periods.slice(0, -1) : periods)]) {
       const bounded = { ...scenario, recoveryS };
       const listed = await checkersOf(bounded, catalog);
       checkers.set(recoveryS, [...listed, ...(await freeOutageCheckers(bounded, listed, catalog))]);
@@ -69,13 +72,44 @@ export class RecoveryExtension {
       awaitsProof ? valid !== true : valid === false,
     );
     if (failed.length === 0) return undefined;
+    // A real run is not repeated, so what it lacks after a short period must not count.
+    const isOwedTime = !isSimulated(run.scenario) && run.shortRecoveryEndNs !== undefined;
     // The load has paused for the final reads, so a longer run could not tell when such an outage ended.
-    if (hasFinalReads && runCheckers(ofOutages, run).some(({ valid }) => valid !== true)) return undefined;
-    const checked = runCheckers([...checkers, this.#assertions], run);
-    const results = [...run.results, ...checked, ...boundResults(run)];
-    if (finalAnomalies({ ...run, results }, checkers).length > 0) return undefined;
+    if (hasFinalReads && !isOwedTime && runCheckers(ofOutages, run).some(({ valid }) => valid !== true))
+      return undefined;
+    if (this.hasFinalAnomaly(run)) return undefined;
     this.#periods = this.#periods.slice(this.#periods.indexOf(period) + 1);
     return { period, failed };
+  }
+
+  hasFinalAnomaly(run: RunSoFar): boolean {
+    const checkers = this.#checkers.get(run.scenario.recoveryS)!;
+    const checked = runCheckers([...checkers, this.#assertions], run);
+    const results = [...run.results, ...checked, ...boundResults(run)];
+    return finalAnomalies({ ...run, results }, checkers).length > 0;
+  }
+
+  /**
+   * For a real run that has ended. An outage that lasted into the final reads came too late to extend the
+   * load. If the system has ended it by itself, the run gets the period that would have excused it earlier.
+   */
+  coveringPeriod(run: RunSoFar): RecoveryPeriod | undefined {
+    if (run.scenario.recoverWithinS !== undefined) return undefined;
+    const checkers = this.#checkers.get(run.scenario.recoveryS)!;
+    const spans = runCheckers(checkers.filter(findsOutages), run).flatMap(({ anomalies }) =>
+      anomalies.map(({ span }) => span),
+    );
+    if (spans.length === 0) return undefined;
+    const responses = clientRequests(run.history).filter(showsProgress);
+    const lengthsNs = spans.map((span) =>
+      span && responses.some(({ completedNs }) => completedNs === span.untilNs)
+        ? span.untilNs - span.fromNs
+        : Infinity,
+    );
+    const period = this.#periods.find(({ recoveryS }) => lengthsNs.every((ns) => ns < recoveryS * NS_PER_S));
+    // A longer period would also give more time to the checkers of the data, which this run has not observed.
+    const others = period && runCheckers(checkers.filter(waitsForData), run);
+    return others?.every(({ valid }) => valid !== false) ? period : undefined;
   }
 
   #periodAfterLoad({ scenario }: RunSoFar): RecoveryPeriod | undefined {

@@ -88,6 +88,8 @@ export interface Ending {
   /** Null if the workload has none. */
   readonly finalReads: GeneratorLike;
   readonly areReadsRepeatable: boolean;
+  /** For a real run; see `awaited-response.ts`. */
+  readonly responseDueNs?: (() => number | undefined) | undefined;
 }
 
 /** The main phase until the end of one period, and then all that follows it. */
@@ -108,6 +110,8 @@ class UntilPeriodEnds extends Combinator {
     const next = periods.hasEnded(this.#index) ? null : this.#main.op(context);
     if (isStep(next)) return [next[0], this.#with(next[1] as MainPhase)];
     if (next !== null) return next;
+    const dueNs = periods.hasEnded(this.#index) ? undefined : this.#ending.responseDueNs?.();
+    if (dueNs !== undefined && context.timeNs < dueNs) return dueNs;
     // No barrier precedes this extension, because a gap in the load would make an outage look longer.
     const extended = this.#extended(false, context);
     const afterReads = areReadsRepeatable ? lazy((later) => this.#extended(true, later)) : null;

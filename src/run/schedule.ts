@@ -30,12 +30,14 @@ import { adaptiveFaults } from './adaptive/faults.ts';
 import { isDistortion } from './adaptive/kinds.ts';
 import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
+import { responseDueNs } from './awaited-response.ts';
 import { briefFaults } from './brief-faults.ts';
 import { repeatedFaults } from './elastic-plan.ts';
 import type { FittedRate } from './fitted-rate.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { needsOutageLimit, withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
+import { repeatedHeals } from './repeated-heals.ts';
 import { optionsFor, parametersOf } from './resolve/fault-parameters.ts';
 import { selectorsAmong } from './resolve/node-targets.ts';
 import { type Round, roundsOf } from './rounds.ts';
@@ -61,6 +63,8 @@ export interface LiveRun {
   readonly shortRecovery?: ShortRecovery | undefined;
   readonly fittedRate?: FittedRate | undefined;
   readonly periods?: RecoveryPeriods;
+  /** Called once no operation is in flight before the final reads, possibly several times. */
+  readonly skipsFinalReads?: () => boolean;
 }
 
 /** The faults of a `pattern` replace those that the nemeses would generate. */
@@ -93,14 +97,16 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
   const service = limitsOutages
     ? new Activity(history, scenario.clientNodes ?? parts.nodes, scenario.concurrency)
     : undefined;
+  const healingOf = (some: readonly Nemesis[]): GeneratorLike => healing({ nemeses: some, optionsOf });
+  const untilHealed = (generator: GeneratorLike): GeneratorLike =>
+    isRealTime ? concat(generator, repeatedHeals({ history, nemeses, healing: healingOf })) : generator;
   const faults = (startNs: number) =>
     onNemesis(
-      pattern
-        ? concat(
-            repeatedFaults(pattern, startNs + scenario.timeLimitS * NS_PER_S),
-            healing({ nemeses, optionsOf }),
-          )
-        : faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs),
+      untilHealed(
+        pattern
+          ? concat(repeatedFaults(pattern, startNs + scenario.timeLimitS * NS_PER_S), healingOf(nemeses))
+          : faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs),
+      ),
     );
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions()), { ...live, periods }),
@@ -114,15 +120,20 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
     faultMsMin: (1000 * attemptSOf(scenario)) / 2,
     makeUpFault: (nemesis, nowNs) => {
       live.extendedFor?.add(nemesis.name);
-      return makeUpFault(scenario, nemesis, { ...optionsOf(nemesis), isMakeUp: true }, nowNs);
+      return untilHealed(makeUpFault(scenario, nemesis, { ...optionsOf(nemesis), isMakeUp: true }, nowNs));
     },
   });
   const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
   const final = workload.finalGenerator ?? (readsBack ? workload.readBack : undefined);
   const whole = withEnding(main, {
     periods,
-    finalReads: final ? lazy(() => clients(final.call(workload, workloadOptions(), history))) : null,
+    finalReads: final
+      ? lazy(() =>
+          live.skipsFinalReads?.() ? null : clients(final.call(workload, workloadOptions(), history)),
+        )
+      : null,
     areReadsRepeatable: workload.hasRepeatableFinalReads === true,
+    responseDueNs: isRealTime && recoveryS > 0 ? () => responseDueNs(history) : undefined,
   });
   const delayNs = Math.round((scenario.loadDelayS ?? 0) * NS_PER_S);
   return delayNs === 0 ? whole : concat(onNemesis(sleep(delayNs)), synchronize(whole));
@@ -156,9 +167,11 @@ function paced(
 ): GeneratorLike {
   const gapNsMax = (timeNs: number): number => {
     const rate = fittedRate?.current ?? rateMax;
-    if (periods?.isExtended) return (2 * NS_PER_S) / (periods.current.recoveryRate ?? rate);
+    const gapNsAt = (wanted: number): number =>
+      (2 * NS_PER_S) / Math.min(wanted, fittedRate?.overloadLimit ?? Infinity);
+    if (periods?.isExtended) return gapNsAt(periods.current.recoveryRate ?? rate);
     if (recoveryRate === undefined) return Math.round((2 * NS_PER_S) / rate);
-    return (2 * NS_PER_S) / (timeNs < endNs ? rate : Math.max(recoveryRate, shortRecovery?.rateMin ?? 0));
+    return gapNsAt(timeNs < endNs ? rate : Math.max(recoveryRate, shortRecovery?.rateMin ?? 0));
   };
   const gapNs: Gap = (random, { timeNs }) => random.int(gapNsMax(timeNs));
   // At a constant rate, the gaps are exactly those of `stagger`, on which recorded seeds depend.

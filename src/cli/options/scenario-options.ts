@@ -63,7 +63,7 @@ export const LOAD_OPTIONS = {
     doc: 'Operations per second, all clients together (default: depends on the deployment)',
   },
   'fit-rate': {
-    doc: 'On a real deployment, stay below --rate while this machine is saturated (default without --rate)',
+    doc: 'On a real deployment, stay below --rate while the machine is overloaded (default without --rate)',
   },
   'time-limit': {
     short: 't',

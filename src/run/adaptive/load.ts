@@ -69,7 +69,7 @@ class AdaptiveLoad extends Combinator {
     for (const [index, slot] of this.#slots.entries()) {
       const { eventNs, isMuted } = endpoints[index]!;
       if (isMuted) continue;
-      const dueNs = eventNs > slot.eventNs ? eventNs + DELAY_NS : slot.dueNs;
+      const dueNs = eventNs > slot.eventNs && this.#hasBursts ? eventNs + DELAY_NS : slot.dueNs;
       if (dueNs > context.timeNs) {
         areAllDue = false;
         wait = sooner(wait, dueNs);
@@ -97,7 +97,8 @@ class AdaptiveLoad extends Combinator {
     const { activity, periodNs } = this.#config;
     const { eventNs, isServing } = activity.endpoints[index]!;
     const slot = this.#slots[index]!;
-    const burst = (eventNs > slot.eventNs ? random.pick(BURST_SIZES) : slot.burst) - 1;
+    const isNewBurst = eventNs > slot.eventNs && this.#hasBursts;
+    const burst = (isNewBurst ? random.pick(BURST_SIZES) : slot.burst) - 1;
     const gridNs = isServing ? periodNs : 1;
     const fromNs = Math.min(op.timeNs, Math.max(slot.pacedNs, op.timeNs - gridNs));
     const pacedNs = fromNs + random.int(2 * this.#meanGapNs(index));
@@ -109,6 +110,11 @@ class AdaptiveLoad extends Combinator {
         : Math.max(op.timeNs, Math.ceil(pacedNs / gridNs) * gridNs) + random.int(spreadNs);
     const slots = this.#slots.with(index, { pacedNs, dueNs, eventNs, burst });
     return [op, new AdaptiveLoad(this.#config, next, slots)];
+  }
+
+  /** Bursts come on top of the rate, and an overloaded system logs many events. */
+  get #hasBursts(): boolean {
+    return (this.#config.fittedRate?.overloadLimit ?? Infinity) === Infinity;
   }
 
   #meanGapNs(index: number): number {
