@@ -42,7 +42,7 @@ export interface Recording {
   readonly verify?: boolean;
 }
 
-export interface RecordingRequest extends Recording, Pick<RunRequest, 'planUse'> {
+export interface RecordingRequest extends Recording, Pick<RunRequest, 'planUse' | 'endsAtFailure'> {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
@@ -52,15 +52,19 @@ export interface RecordingRequest extends Recording, Pick<RunRequest, 'planUse'>
   readonly replayedHash?: string | null;
   /** See `RunRequest`. Only for a real run. */
   readonly longerRecoveries?: readonly RecoveryPeriod[];
+  /** Called when the run gets one of those periods. */
+  onExtend?(): void;
   readonly warnsOfSchedule?: boolean;
   /** A real run intercepts its links to record their calls, even if none of its faults needs that. */
   readonly recordsCalls?: boolean;
 }
 
-type RecordedSeed = RecordedRun & {
+export type RecordedSeed = RecordedRun & {
   readonly seed: SeedResult;
   /** Set if the run had `longerRecoveries`, and has failed with only anomalies that waiting may cure. */
   readonly isCurable?: true;
+  /** Set if the run had `longerRecoveries` or was interrupted, and has a final anomaly. */
+  readonly isFinal?: true;
 };
 
 /** Throws if the run cannot be made, or cannot be stored and is not invalid. The cluster is closed anyway. */
@@ -126,11 +130,13 @@ async function record(
     recorder,
     series: context.series,
     longerRecoveries,
+    endsAtFailure: given.endsAtFailure,
     recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
     onCluster(started) {
       cluster = started;
     },
     onExtend(soFar) {
+      given.onExtend?.();
       const { recoveryS } = soFar.scenario;
       observer.note(`faultline: the system has not recovered within ${recoveryS} s, so the run continues`);
       excused = recoveryBeyondPeriod({ ...soFar, scenario: withWholeRecovery(soFar.scenario) }) ?? excused;
@@ -174,14 +180,16 @@ async function record(
     ...(excused && !hasFailed && { slowestRecovery: excused }),
     ...seedResultOf(scenario, outcome, replayed, given),
   };
-  const isCurable =
-    hasFailed && longerRecoveries.length > 0 && (await finalAnomaliesOf(outcome, catalog)).length === 0;
+  const isDoubted = hasFailed && (longerRecoveries.length > 0 || outcome.evidence.interrupted === true);
+  const isFinal = isDoubted && (await finalAnomaliesOf(outcome, catalog)).length > 0;
+  const isCurable = isDoubted && longerRecoveries.length > 0 && !isFinal;
   const recorded = {
     dir: writer.dir,
     result,
     replayed,
     seed,
     ...(isCurable && { isCurable }),
+    ...(isFinal && { isFinal }),
     ...(conclusion && { conclusion }),
   };
   if (!report || !isStored) return { ...recorded, report: null };

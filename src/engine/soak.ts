@@ -39,6 +39,7 @@ import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { overlapLimit } from './seeds/overlap-limit.ts';
 import { scenarioOf, seedOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
+import { SeedTimer } from './seeds/seed-timer.ts';
 import { isTimeLimitOpen } from './seeds/shorter-run.ts';
 import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
 import { TimeBudget } from './time-budget.ts';
@@ -60,7 +61,7 @@ export interface SoakRequest {
   readonly firstSeed: number;
   /** Infinity: as many as the budget allows. */
   readonly seeds: number;
-  /** No seed starts after this time, and simulated seeds in flight are dropped unless they have failed. */
+  /** No seed starts after this time, and those in flight are dropped unless they have failed. */
   readonly budgetMs?: number | undefined;
   /**
    * Worker processes for simulated seeds; by default one per core. With 0 they run in this process.
@@ -112,6 +113,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
       )
     : null;
   const deadline = budget?.signal();
+  // A server has many recipes to try, so it gains more from further seeds than from longer ones.
+  const timer = budget && real && new SeedTimer(budget, target.kind === 'env' && !overlaps);
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs =
     search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
@@ -128,6 +131,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
       storesFailure: !request.keepGoing,
       ...(tracker && { tracker }),
       ...(deadline && { deadline }),
+      timer,
       storing: {
         recording: request.recording,
         seed: () => (signal.aborted ? undefined : firstInvalid()),
@@ -147,6 +151,12 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         unfinished.delete(seedOf(job.spec));
         if ('error' in outcome && drawsFaults && search?.replace(job, lackingCapabilities(outcome.error))) {
           observer.note(`faultline: the soak continues without some faults: ${messageOf(outcome.error)}`);
+          return false;
+        }
+        if ('isDropped' in outcome) {
+          observer.note(
+            `faultline: seed ${outcome.result.seed} did not end within the budget, and does not count`,
+          );
           return false;
         }
         if (!opening.includes(job.spec)) search?.add(job, outcome);
@@ -176,9 +186,10 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);
   }
+  const isSpent = deadline?.aborted || timer?.hasRoom === false;
   const verdict = verdictOf({
     results,
-    planned: budgetMs !== undefined && (deadline!.aborted || seeds === Infinity) ? null : seeds,
+    planned: budgetMs !== undefined && (isSpent || seeds === Infinity) ? null : seeds,
     interrupted: signal.aborted,
     isAbandoned,
     ...(open === 'sampled' && { campaign: results, drawsFaults }),

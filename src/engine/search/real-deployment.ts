@@ -16,7 +16,7 @@ export interface RealDeployment {
 /** The assumed time for the start, the recovery and the checks, until a recipe's seeds have been timed. */
 const OVERHEAD_S = 15;
 /** A shorter seed would be mostly overhead, and might end before a killed node has restarted. */
-const TIME_LIMIT_S_MIN = 10;
+export const TIME_LIMIT_S_MIN = 10;
 /** No invariant sees the state of a real node, so it takes more operations to expose a bug. */
 const RAISED_RATE = { factor: 5, max: 200 } as const;
 /** A condensed load lasts this long, or for this many nemesis intervals if its faults are long. */
@@ -45,6 +45,11 @@ export function unmetNeeds({ needs = [] }: Recipe, input: ScenarioInput, real: R
 /** The wall time of the recipe's first seed. */
 export function expectedSeedS({ loads: [first], hasExactLoad }: Recipe): number {
   return OVERHEAD_S + Math.max(first?.timeLimitS ?? 0, hasExactLoad ? 0 : TIME_LIMIT_S_MIN);
+}
+
+/** Whether the recipe still tests what it is meant for with a lower time limit. */
+export function canShorten({ decides }: Recipe): boolean {
+  return !decides.includes('load') && (decides.includes('timing') || decides.includes('steps'));
 }
 
 /** The rates of the recipes for servers are low on purpose, so that some clients stay free during a delay. */

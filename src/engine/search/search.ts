@@ -39,7 +39,7 @@ import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
 import { openOptions } from './open-options.ts';
 import { RareCalls } from './rare-calls.ts';
-import { expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
+import { canShorten, expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
 import { recipeName } from './recipe-name.ts';
 import { BRANCH_RECIPE, BURST_RECIPE, recipeNamed } from './recipes.ts';
@@ -56,8 +56,6 @@ const WARM_UP_PROBES_MAX = 5;
 /** The ledger charges each seed at least 1, which is more than most recipes declare. */
 const COST_SCALE = 1000;
 const NS_PER_MS = 1e6;
-/** A real seed always finishes, so one that is longer than this starts only if it fits into the budget. */
-const OVERRUN_S_MAX = 45;
 
 export interface RealSearch extends RealDeployment {
   readonly budget?: { readonly leftMs: number } | undefined;
@@ -236,9 +234,11 @@ export class Search {
   }
 
   #affordableWeights(): Map<Recipe, number> {
-    const leftS = Math.max(OVERRUN_S_MAX, (this.#real?.budget?.leftMs ?? Infinity) / 1000);
+    const leftS = (this.#real?.budget?.leftMs ?? Infinity) / 1000;
     const weights = this.#weights();
-    const affordable = new Map([...weights].filter(([recipe]) => expectedSeedS(recipe) <= leftS));
+    const fits = (recipe: Recipe): boolean =>
+      recipe === BURST_RECIPE || canShorten(recipe) || expectedSeedS(recipe) <= leftS;
+    const affordable = new Map([...weights].filter(([recipe]) => fits(recipe)));
     return affordable.size > 0 ? affordable : weights;
   }
 

@@ -117,7 +117,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
 
   #startNext(): void {
     if (this.#isStopped || this.#context.signal.aborted || this.#loop.deadline?.aborted) return;
-    if (!this.#hasRoom()) return;
+    if (!this.#hasRoom() || this.#loop.timer?.hasRoom === false) return;
     const neighborCount = this.#flights.size;
     const job: Job | typeof WAIT | undefined = this.#postponed.shift() ?? this.#jobs.next().value;
     assert(job !== WAIT || neighborCount > 0, 'no outcome is outstanding');

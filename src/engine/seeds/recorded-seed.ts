@@ -7,19 +7,31 @@ import { reasoned } from '../../core/verdict/reason.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position } from '../context.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
+import { budgetedRun, withFittedTimeLimit } from './budgeted-seed.ts';
 import { mayExtendRecovery, type SeedSpec, scenarioOf, warnsOfOwnSchedule } from './seed.ts';
+import type { SeedTimer } from './seed-timer.ts';
 import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
+
+export interface RecordedSeedOptions extends Recording {
+  readonly position: Position | undefined;
+  readonly timer?: SeedTimer | undefined;
+}
 
 export async function runRecorded(
   spec: SeedSpec,
-  options: Recording & { readonly position: Position | undefined },
+  { timer, ...options }: RecordedSeedOptions,
   context: Context,
-): Promise<{ readonly result: SeedResult; readonly run: RecordedRun }> {
+): Promise<{ readonly result: SeedResult; readonly run: RecordedRun; readonly isDropped?: true }> {
   const { catalog, observer, signal } = context;
-  const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
+  const subject =
+    'scenario' in spec
+      ? spec
+      : { scenario: withFittedTimeLimit(await scenarioOf(spec, catalog), spec, timer) };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(subject.scenario, catalog) : [];
   const request = { ...subject, ...options, warnsOfSchedule: warnsOfOwnSchedule(spec) };
-  const { seed, isCurable, ...run } = await recordedRun({ ...request, longerRecoveries: longer }, context);
+  const first = { ...request, longerRecoveries: longer, endsAtFailure: true };
+  const { seed, isCurable, isFinal: _, isDropped, ...run } = await budgetedRun(first, timer, context);
+  if (isDropped) return { result: seed, run, isDropped };
   const longest = longer.at(-1);
   // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
   const { recoveryS } = seed.scenario;

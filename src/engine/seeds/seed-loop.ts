@@ -23,7 +23,7 @@ import { type Recording, type RecordingRequest, storeFailure } from '../recorded
 import { recipeName } from '../search/recipe-name.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
 import { OverlappingSeeds } from './overlapping-seeds.ts';
-import { runRecorded } from './recorded-seed.ts';
+import { type RecordedSeedOptions, runRecorded } from './recorded-seed.ts';
 import {
   type FailureOptions,
   type Provisional,
@@ -32,6 +32,7 @@ import {
   seedOf,
   type UnrecordedSeed,
 } from './seed.ts';
+import type { SeedTimer } from './seed-timer.ts';
 import type { ReachedState } from './state-coverage.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
@@ -53,6 +54,8 @@ export interface SeedSuccess {
   readonly wallMs: number;
   /** Set if the run was stored. */
   readonly run?: RecordedRun;
+  /** The loop's `timer` has stopped the seed, and its result does not count. */
+  readonly isDropped?: true;
   readonly states?: readonly ReachedState[];
 }
 
@@ -116,6 +119,8 @@ export interface SeedLoop<Job extends SeedJob> extends FailureOptions {
   readonly execution: Execution;
   /** No seed starts after this signal. Simulated seeds in flight are dropped, unless they have failed. */
   readonly deadline?: AbortSignal;
+  /** Fits recorded seeds into the time until the deadline. */
+  readonly timer?: SeedTimer | undefined;
   readonly tracker?: SeedTracker;
   readonly storing?: Storing;
   /** Called about once a second for each seed that runs in a worker, and when such a seed is dropped. */
@@ -144,10 +149,10 @@ function storeRequest(storing: Storing | undefined): RecordingRequest | undefine
 
 async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
   const { execution, deadline, tracker, shortens, storesFailure } = loop;
-  const recording = execution.kind === 'recorded' ? execution.recording : null;
+  const recording = execution.kind === 'recorded' ? { ...execution.recording, timer: loop.timer } : null;
   const outstanding = new OutstandingSeeds<Job>(context.clock, tracker);
   for (const job of loop.jobs) {
-    if (context.signal.aborted || deadline?.aborted) return;
+    if (context.signal.aborted || deadline?.aborted || loop.timer?.hasRoom === false) return;
     assert(job !== WAIT, 'no outcome is outstanding');
     outstanding.start(job);
     const onProvisional = (provisional: Provisional): void => outstanding.update(job, provisional);
@@ -167,7 +172,7 @@ function runOverlapping<Job extends SeedJob>(
   const { clock, catalog } = context;
   const run = ({ spec, position }: Job, own: Context): Promise<SeedOutcome> => {
     const startMs = clock.nowMs();
-    return runRecorded(spec, { ...recording, position }, own).then(
+    return runRecorded(spec, { ...recording, position, timer: loop.timer }, own).then(
       (outcome) => ({ ...outcome, wallMs: clock.nowMs() - startMs }),
       (error: unknown) => seedError(error, spec, catalog),
     );
@@ -179,7 +184,7 @@ function runOverlapping<Job extends SeedJob>(
 
 async function runHere(
   job: SeedJob,
-  recording: Recording | null,
+  recording: Omit<RecordedSeedOptions, 'position'> | null,
   onProvisional: (provisional: Provisional) => void,
   context: Context,
 ): Promise<UntimedOutcome> {

@@ -1,0 +1,50 @@
+/** Runs a real seed within the budget of its soak: it fits the time limit, and stops a seed that overruns. */
+import type { Scenario } from '../../core/scenario.ts';
+import { reasoned } from '../../core/verdict/reason.ts';
+import type { Context } from '../context.ts';
+import { type RecordedSeed, type RecordingRequest, recordedRun } from '../recorded-run.ts';
+import type { SeedSpec } from './seed.ts';
+import type { SeedTimer } from './seed-timer.ts';
+import { isTimeLimitOpen } from './shorter-run.ts';
+
+/** A seed without faults needs the length of its recipe, and a schedule has fixed times. */
+export function withFittedTimeLimit(scenario: Scenario, spec: SeedSpec, timer?: SeedTimer): Scenario {
+  const isOpen = 'input' in spec && spec.open !== 'default' && isTimeLimitOpen(spec.input);
+  if (!timer || !isOpen || scenario.nemeses.length === 0 || scenario.schedule !== undefined) return scenario;
+  return { ...scenario, timeLimitS: timer.timeLimitS(scenario) };
+}
+
+export interface BudgetedRun extends RecordedSeed {
+  /** The budget has stopped the run, which had shown nothing suspicious. It does not count. */
+  readonly isDropped?: true;
+}
+
+/** A run whose recovery is being extended has failed so far, and continues until its verdict is known. */
+export async function budgetedRun(
+  request: RecordingRequest,
+  timer: SeedTimer | undefined,
+  context: Context,
+): Promise<BudgetedRun> {
+  if (timer === undefined) return recordedRun(request, context);
+  const { scenario } = request;
+  const startMs = context.clock.nowMs();
+  const cutOff = timer.cutOff(scenario);
+  const stopped = new AbortController();
+  const stop = (): void => stopped.abort();
+  const spare = (): void => cutOff?.removeEventListener('abort', stop);
+  cutOff?.addEventListener('abort', stop);
+  const signal = AbortSignal.any([context.signal, stopped.signal]);
+  const run = await recordedRun({ ...request, onExtend: spare }, { ...context, signal }).finally(spare);
+  const wallMs = context.clock.nowMs() - startMs;
+  if (!run.result.evidence?.interrupted) timer.add(scenario, wallMs);
+  if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
+
+  // Without its final reads, a run may lack data that the system has. An outage needs no such reads.
+  const { seed, isCurable: _, ...stored } = run;
+  const hasOutage = seed.anomalies.some(({ symptom }) => symptom === 'outage');
+  const what = hasOutage ? `an outage: ${seed.reasons[0]}` : 'much more time than the other seeds took';
+  const message = `the budget ended before seed ${seed.seed} did, after ${what}`;
+  const unknown = { ...seed, ...reasoned([{ code: 'unconfirmed', message }]), anomalies: [] };
+  const isSuspicious = hasOutage || timer.isOverdue(scenario, wallMs);
+  return { ...stored, seed: unknown, ...(!isSuspicious && { isDropped: true }) };
+}

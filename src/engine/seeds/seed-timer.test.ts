@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { TimeBudget } from '../time-budget.ts';
+import { SeedTimer } from './seed-timer.ts';
+
+const SEED = { timeLimitS: 12, nemesisIntervalS: 1, recoveryS: 10 };
+
+/** Runs seeds with a constant overhead. Returns their time limits, and when the last one ended. */
+function soak({ overheadS, stretches, budgetS = 120 }) {
+  let nowS = 0;
+  const context = { clock: { nowMs: () => 1000 * nowS }, signal: new AbortController().signal };
+  const timer = new SeedTimer(new TimeBudget(1000 * budgetS, context), stretches);
+  const limitsS = [];
+  while (timer.hasRoom) {
+    const timeLimitS = timer.timeLimitS(SEED);
+    limitsS.push(timeLimitS);
+    nowS += timeLimitS + overheadS;
+    timer.add({ ...SEED, timeLimitS }, 1000 * (timeLimitS + overheadS));
+  }
+  return [limitsS, nowS];
+}
+
+it.each([
+  ['keeps cheap seeds short', { overheadS: 6, stretches: true }, [12, 12, 12, 12, 12, 20], 116],
+  ['stretches seeds with a large overhead', { overheadS: 20, stretches: true }, [12, 30, 18], 120],
+  ['starts no seed that cannot fit', { overheadS: 29, stretches: false }, [12, 12], 82],
+  ['shortens the last seed', { overheadS: 28, stretches: false, budgetS: 118 }, [12, 12, 10], 118],
+  ['always starts the first seed', { overheadS: 20, stretches: true, budgetS: 5 }, [12], 32],
+])('%s', (_, system, limitsS, endS) => {
+  expect(soak(system)).toEqual([limitsS, endS]);
+});
