@@ -11,9 +11,10 @@ import type { RunResult } from '../core/verdict/run-result.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import type { RealRun, Transfer } from '../views/transfer.ts';
 import { type Context, inSeries } from './context.ts';
-import { recordedRun } from './recorded-run.ts';
+import { type RecordedSeed, type RecordingRequest, recordedRun } from './recorded-run.ts';
 import { type Destination, realForms, type SimulatedFailure } from './transfer/forms.ts';
 import { checkFaults } from './transfer/needs.ts';
+import { stagedRecovery } from './transfer/staged-recovery.ts';
 
 /** These checks look inside the simulated nodes. */
 const SIMULATOR_CHECKS: readonly string[] = [STATE_INVARIANTS, HANG, 'livelock'];
@@ -61,7 +62,7 @@ async function runForms(request: TransferRequest, context: Context): Promise<Tra
     const seed = subject.scenario.seed + runs.filter((each) => each.form === form).length;
     const scenario = { ...subject.scenario, seed, transfer: { source, form } };
     const position = { number: i + 1, count };
-    const run = await recordedRun({ ...subject, scenario, runsDir, report: true, position }, context);
+    const run = await realRun({ ...subject, scenario, runsDir, report: true, position }, context);
     runs.push({ form, run, ...comparedOutcome(run.result, failure) });
     request.onRun(runs.at(-1)!, i + 1);
     // Every further run would wait for the same start timeout.
@@ -76,6 +77,17 @@ async function runForms(request: TransferRequest, context: Context): Promise<Tra
     planned: count,
     runs,
   };
+}
+
+/** A plan has its own timing. The other forms wait for the recovery only as long as the system needs. */
+async function realRun(request: RecordingRequest, context: Context): Promise<RecordedSeed> {
+  const { scenario, planUse } = request;
+  const staged = planUse === 'elastic' ? undefined : await stagedRecovery(scenario, context.catalog);
+  if (staged === undefined) return recordedRun(request, context);
+  const run = await recordedRun({ ...request, ...staged }, context);
+  // A check that follows the load, such as that of the nodes' health, cannot extend the run.
+  const isTooEarly = run.isCurable && run.seed.scenario.recoveryS < scenario.recoveryS;
+  return isTooEarly ? recordedRun(request, context) : run;
 }
 
 function comparedOutcome(result: RunResult, failure: Failure): Pick<RealRun, 'outcome' | 'reason'> {

@@ -15,6 +15,7 @@ import { RECIPES } from '../../src/engine/search/recipes.ts';
 import { OrderedSearch, Search } from '../../src/engine/search/search.ts';
 import { scenarioOf } from '../../src/engine/seeds/seed.ts';
 import { soak } from '../../src/engine/soak.ts';
+import { transfer } from '../../src/engine/transfer.ts';
 import { assemble } from '../../src/run/assemble.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
@@ -40,6 +41,7 @@ function posingCatalog(alter = (_cluster) => {}) {
   return catalog;
 }
 
+const LOST = Symbol('no response');
 /** `reply` may answer a request in place of the system. */
 const intercepted = (reply) => (cluster) => {
   const open = cluster.client.bind(cluster);
@@ -48,6 +50,7 @@ const intercepted = (reply) => (cluster) => {
     return {
       invoke(op, done) {
         const completion = reply(op, cluster.time.nowNs() / 1e9);
+        if (completion === LOST) return;
         return completion ? done(completion) : client.invoke(op, done);
       },
       close: () => client.close(),
@@ -59,18 +62,21 @@ const downBetween = (fromS, untilS) =>
 
 const RAFT = { target: 'raft', on: 'docker', nodes: 1, nemeses: ['kill'], rate: 10, timeLimitS: 10 };
 
-async function oneSeed(input, alter?, firstSeed = 0) {
+/** `work` gets a directory for its runs. */
+function inRunsDir(work) {
   const runsDir = mkdtempSync(path.join(tmpdir(), 'real-soak-'));
   // Outside a repository, storing a run does not start git.
   const cwd = process.cwd();
   process.chdir(runsDir);
-  const given = Object.entries({ ...RAFT, ...input }).filter(([, value]) => value !== undefined);
-  const request = { input: Object.fromEntries(given), open: 'sampled', firstSeed, seeds: 1 };
   onTestFinished(() => rmSync(runsDir, { recursive: true, force: true }));
-  const context = { ...quietContext(), catalog: posingCatalog(alter) };
-  return soak({ ...request, recording: { runsDir, report: false } }, context).finally(() =>
-    process.chdir(cwd),
-  );
+  return work(runsDir).finally(() => process.chdir(cwd));
+}
+
+function oneSeed(input, alter?, firstSeed = 0, { clock, ...more } = {}) {
+  const given = Object.entries({ ...RAFT, ...input }).filter(([, value]) => value !== undefined);
+  const request = { input: Object.fromEntries(given), open: 'sampled', firstSeed, seeds: 1, ...more };
+  const context = { ...quietContext(), catalog: posingCatalog(alter), ...(clock && { clock }) };
+  return inRunsDir((runsDir) => soak({ ...request, recording: { runsDir, report: false } }, context));
 }
 
 describe('recipes', () => {
@@ -178,11 +184,37 @@ describe('recovery', () => {
   it.each([
     ['ends soon after the system responds', {}, 0, true],
     ['is whole in some seeds', {}, 1, false],
-    ['is whole if a checker waits for data', { workload: 'set' }, 0, false],
+    ['is whole if the final reads cannot be repeated', { workload: 'queue' }, 0, false],
+    ['ends soon if the final reads lack nothing', { workload: 'set' }, 0, true],
     ['is whole if the user has given it', { recoveryS: 10 }, 0, false],
   ])('%s', async (_, input, seed, isShort) => {
     const { valid, results } = await oneSeed({ ...LONG, ...input }, undefined, seed);
     expect([valid, results[0].durationMs < 20_000]).toEqual([true, isShort]);
+  });
+
+  it('is not extended for the operations that a slow system has in flight', async () => {
+    // The system responds once a second, to all requests at once.
+    const inBatches = (cluster) => {
+      const open = cluster.client.bind(cluster);
+      const wakeAt = cluster.time.wakeAt.bind(cluster.time);
+      const held = [];
+      cluster.client = (process, node) => {
+        const client = open(process, node);
+        const invoke = (op, done) => client.invoke(op, (completion) => held.push(() => done(completion)));
+        return { invoke, close: () => client.close() };
+      };
+      cluster.time.wakeAt = (timeNs, wake) => {
+        const batchNs = (Math.floor(cluster.time.nowNs() / 1e9) + 1) * 1e9;
+        if (timeNs < batchNs) return wakeAt(timeNs, wake);
+        wakeAt(batchNs, () => {
+          for (const respond of held.splice(0)) respond();
+          wake();
+        });
+      };
+    };
+    const input = { ...LONG, timeLimitS: 10.9, concurrency: '30', opTimeoutS: 3 };
+    const { valid, results } = await oneSeed(input, inBatches, 1);
+    expect([valid, results[0].scenario.recoveryS]).toEqual([true, 10]);
   });
 
   it('continues after long faults, and the stored run gets the same verdict again', async () => {
@@ -218,6 +250,121 @@ describe('recovery', () => {
       expect([valid, runCount]).toEqual(expected);
     },
   );
+});
+
+describe('overload', () => {
+  const LOAD = { rate: 30, fitsRate: true, concurrency: '30', opTimeoutS: 1, nemesisIntervalS: 8 };
+
+  /** From 9 s on, each request waits for all earlier ones, even for those whose clients have left. */
+  function slowDisk(requestsPerS) {
+    let freeS = 0;
+    return intercepted((_, atS) => {
+      if (atS < 9) return;
+      freeS = Math.max(freeS, atS) + 1 / requestsPerS;
+      return freeS - atS > LOAD.opTimeoutS && LOST;
+    });
+  }
+
+  it.each([
+    ['is no outage at a fitted rate', LOAD, 8, true],
+    ['is an outage at a rate that the user has given', { ...LOAD, fitsRate: false }, 8, false],
+    ['does not excuse a system that is stuck', LOAD, 0, false],
+  ])('%s', async (_, input, requestsPerS, expected) => {
+    const { valid, reasons } = await oneSeed(input, slowDisk(requestsPerS));
+    expect(valid, reasons[0]).toBe(expected);
+  });
+
+  it.each([
+    [14, true],
+    [Infinity, false],
+  ])('a stall of %d s that begins with the final reads is valid: %s', async (stallS, expected) => {
+    let untilS: number | undefined;
+    const stall = intercepted(({ f }, atS) => {
+      if (f === 'effects') untilS ??= atS + stallS;
+      return atS < (untilS ?? 0) && LOST;
+    });
+    const input = { workload: 'effects', nemesisIntervalS: 8, opTimeoutS: 1 };
+    expect((await oneSeed(input, stall)).valid).toBe(expected);
+  });
+});
+
+it('a run that has failed before its final reads skips them', async () => {
+  const input = { workload: 'set', nemesisIntervalS: 8 };
+  const misread = intercepted(
+    ({ f }, atS) => f === 'read' && atS > 1 && atS < 3 && { type: 'ok', value: [-1] },
+  );
+  const [failed, passed] = [await oneSeed(input, misread), await oneSeed(input)];
+  expect([failed.valid, passed.valid]).toEqual([false, true]);
+  expect(failed.failure.result.evidence.incomplete).toContain('skipped its final reads');
+});
+
+it.each([
+  [3, true],
+  [Infinity, 'unknown'],
+])('a member that takes %d attempts to rejoin makes the seed %s', async (attemptCount, expected) => {
+  const slowJoin = (cluster) => {
+    let [attempts, isAway] = [0, false];
+    const leave = () => {
+      isAway = true;
+      return { count: 1, evidence: {} };
+    };
+    const join = () => {
+      if (cluster.time.nowNs() > 10e9 && ++attempts >= attemptCount) isAway = false;
+      return { count: 0, evidence: {}, ...(isAway && { error: 'timeout' }) };
+    };
+    Object.assign(cluster.faults.members, { leave, join });
+  };
+  const input = { nodes: 3, nemeses: ['membership'], nemesisTargets: ['kept'], rate: 3, recoveryS: 3 };
+  expect((await oneSeed({ ...input, nemesisIntervalS: 2 }, slowJoin)).valid).toBe(expected);
+});
+
+it.each([
+  ['drops a seed that overruns it', 0, [true, 1]],
+  ['does not drop a seed that is far slower than the others', 60_000, ['unknown', 2]],
+])('the end of the budget %s', async (_, delayMs, expected) => {
+  const timeIsUp = new AbortController();
+  let [nowMs, runCount] = [0, 0];
+  const overrun = intercepted((_op, atS) => {
+    if (atS < 1 || timeIsUp.signal.aborted) return;
+    nowMs += delayMs;
+    timeIsUp.abort();
+  });
+  const clock = { nowMs: () => nowMs, timeout: () => timeIsUp.signal };
+  const alter = (cluster) => ++runCount === 2 && overrun(cluster);
+  const { valid, results } = await oneSeed({}, alter, 0, { clock, budgetMs: 60_000, seeds: Infinity });
+  expect([valid, results.length]).toEqual(expected);
+});
+
+it.each([
+  ['ends once nothing is missing', 0, 'passed', 10],
+  ['continues while an effect is missing', 35, 'passed', 40],
+  ['fails only after the whole period', Infinity, 'same', 130],
+])('the recovery of a real replay %s', async (_, missingUntilS, outcome, recoveryS) => {
+  const input = {
+    ...RAFT,
+    on: 'sim',
+    workload: 'effects',
+    rate: 5,
+    recoveryS: 130,
+    recoveryRate: 1,
+    seed: 0,
+  };
+  const scenario = await resolveScenario(input);
+  const plan = { version: 1, ops: [{ thread: -1, timeNs: 1e9, f: 'kill', value: { nodes: ['n1'] } }] };
+  const known = {
+    scenario,
+    plan,
+    failure: { checker: 'exactly-once', type: 'lost-effect' },
+    source: 'a.json',
+  };
+  const hide = intercepted(
+    ({ f }, atS) => f === 'effects' && atS < missingUntilS && { type: 'ok', value: [] },
+  );
+  const request = { known, destination: { on: 'docker' }, count: 1, form: 'scenario', onRun() {} };
+  const context = { ...quietContext(), catalog: posingCatalog(hide) };
+  const { runs } = await inRunsDir((runsDir) => transfer({ ...request, runsDir }, context));
+  const stored = readRun(runs[0].run.dir);
+  expect([runs[0].outcome, stored.scenario.recoveryS]).toEqual([outcome, recoveryS]);
 });
 
 it('several nemeses leave a real system that is down alone, until it has served for as long', async () => {

@@ -11,6 +11,7 @@ import { lastHealMs } from '../../core/faults/fault-record.ts';
 import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, lastRecovery, type RecoveryPeriod, type Scenario } from '../../core/scenario.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
+import { assemble } from '../../run/assemble.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import { waitsForData } from '../../run/recovery-extension.ts';
@@ -30,12 +31,12 @@ const BACKOFF_RECOVERIES = [
   { intervalS: VERY_LONG_LOAD.nemesisIntervalS, recoveryS: 130 },
   { intervalS: LONG_LOAD.nemesisIntervalS, recoveryS: 30 },
 ] as const;
-/** A real recovery also depends on the machine, whose disk or cores may be busy with other work. */
+/** An overloaded real system gets this long to work off its backlog, while `FittedRate` lowers the load. */
 const REAL_RECOVERY_S = 30;
 /** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
 const FIRST_STEP_S = 20;
 /** Real time is expensive, so a real run is checked more often. */
-const REAL_STEPS_S = [FIRST_STEP_S, 40, 70];
+export const REAL_STEPS_S: readonly number[] = [FIRST_STEP_S, 40, 70];
 /** Keeps a long recovery period cheap. */
 const LONG_RECOVERY_RATE_MAX = 5;
 const SHORT_RECOVERY_RATE_MAX = 25;
@@ -74,17 +75,21 @@ export async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promi
 }
 
 /**
- * Whether a system that responds again has recovered. If a checker also waits for data, such as the effect
- * of a job, an early end could cause an anomaly, and a real run cannot be replayed to rule that out.
+ * Whether a real recovery may end once the system responds. If a checker also waits for data, such as the
+ * effect of a job, an early end could cause an anomaly. A real run cannot be replayed to rule that out, so it
+ * must be able to resume its load and read again.
  */
-async function needsOnlyResponses(scenario: Scenario, catalog: Catalog): Promise<boolean> {
-  return scenario.nemeses.length > 0 && !(await checkersOf(scenario, catalog)).some(waitsForData);
+export async function canResumeRecovery(scenario: Scenario, catalog: Catalog): Promise<boolean> {
+  if (scenario.nemeses.length === 0) return false;
+  if (!(await checkersOf(scenario, catalog)).some(waitsForData)) return true;
+  const { workload } = await assemble(scenario, catalog);
+  return workload.hasRepeatableFinalReads === true && !scenario.extraCheckers?.length;
 }
 
 /** Shortens the recovery period where possible, and lowers its load if the period may have to be extended. */
 export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): Promise<Scenario> {
   if (!isSimulated(scenario))
-    return (await needsOnlyResponses(scenario, catalog)) ? { ...scenario, shortRecovery: true } : scenario;
+    return (await canResumeRecovery(scenario, catalog)) ? { ...scenario, shortRecovery: true } : scenario;
   const { plugin: target } = await catalog.target(scenario.target);
   const isShort = isServer(target) && scenario.nemeses.length > 0;
   const mayBeLong = (await longRecoveryS(scenario, catalog)) > scenario.recoveryS;
