@@ -22,6 +22,7 @@ function soak({ overheadS, stretches, budgetS = 120 }) {
 it.each([
   ['keeps cheap seeds short', { overheadS: 6, stretches: true }, [12, 12, 12, 12, 12, 20], 116],
   ['stretches seeds with a large overhead', { overheadS: 20, stretches: true }, [12, 30, 18], 120],
+  ['splits the rest of the budget', { overheadS: 22, stretches: true }, [12, 21, 21], 120],
   ['starts no seed that cannot fit', { overheadS: 29, stretches: false }, [12, 12], 82],
   ['shortens the last seed', { overheadS: 28, stretches: false, budgetS: 118 }, [12, 12, 10], 118],
   ['always starts the first seed', { overheadS: 20, stretches: true, budgetS: 5 }, [12], 32],

@@ -46,9 +46,10 @@ export class SeedTimer {
     if (!this.#stretches) return fitted(timeLimitS);
     const stretchedS = Math.min(STRETCH.overheadRatio * this.#quantileS(0.5), STRETCH.timeLimitSMax);
     const wantedS = Math.max(timeLimitS, Math.round(stretchedS));
-    // The last seed also gets the time that would be too short for another.
-    const isLast = roomS - wantedS - this.#quantileS(0.75) < TIME_LIMIT_S_MIN;
-    return fitted(isLast ? Infinity : wantedS);
+    const roomForTwoS = roomS - this.#quantileS(0.75);
+    if (roomForTwoS - wantedS >= TIME_LIMIT_S_MIN) return fitted(wantedS);
+    // Two seeds report a failure sooner than a long one. The last seed gets all the time that is left.
+    return fitted(roomForTwoS >= 2 * timeLimitS ? Math.floor(roomForTwoS / 2) : Infinity);
   }
 
   /** Aborts one recovery period after the budget, so that an outage can show. Not for the first seed. */
