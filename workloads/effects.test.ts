@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import effects from './effects.ts';
-import { checkHistory, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** A ledger that deduplicates ids, and may be set to forget some. */
 function ledger({ loses = 0, forgets = 0 } = {}) {
@@ -51,4 +51,15 @@ it('finds a failed operation that took effect', () => {
   const { valid, results } = checkHistory(effects, runAgainst(effects, faulty));
   expect(valid).toBe(false);
   expect(results['exactly-once']!.anomalies[0]!.type).toBe('aborted-effect');
+});
+
+it('submits no id twice without repeats', () => {
+  const submitted: unknown[] = [];
+  const respond = ({ f, value }: Invocation): Completion => {
+    if (f === 'submit') submitted.push(value);
+    return { type: 'ok', value: f === 'submit' ? value : submitted.slice() };
+  };
+  const history = runAgainst(effects, respond, { ...OPTIONS, opCount: 200, repeats: false });
+  expect(new Set(submitted).size).toBe(submitted.length);
+  expect(checkHistory(effects, history).results['exactly-once']!.valid).toBe(true);
 });

@@ -28,19 +28,21 @@ const READ: Invocation = { f: 'effects', value: null };
 
 /** Submits the ids 0, 1, 2, …, and occasionally retries a recent one. */
 class Submissions implements Generator {
+  readonly #repeats: boolean;
   readonly #next: number;
 
-  constructor(next: number) {
+  constructor(repeats: boolean, next: number) {
+    this.#repeats = repeats;
     this.#next = next;
   }
 
   op(context: Context): Asked {
     const { random } = context;
-    const isRetry = this.#next > 0 && random.chance(RETRY_RATIO);
+    const isRetry = this.#repeats && this.#next > 0 && random.chance(RETRY_RATIO);
     const id = isRetry ? this.#next - 1 - random.int(Math.min(this.#next, RETRIED_MAX)) : this.#next;
     const step = nextOp({ f: 'submit', value: id }, context);
     if (!Array.isArray(step)) return step;
-    return [step[0], isRetry ? this : new Submissions(id + 1)];
+    return [step[0], isRetry ? this : new Submissions(this.#repeats, id + 1)];
   }
 
   update(): Generator {
@@ -69,7 +71,7 @@ const effects: Workload = {
       doc: 'Returns all effects, including those of every submission acknowledged before the read.',
     },
   ],
-  generator: () => new Submissions(0),
+  generator: ({ repeats }) => new Submissions(repeats !== false, 0),
   finalGenerator: () => retried(READ, { gapNs: READ_GAP_NS, attemptsMax: READS_MAX }),
   hasRepeatableFinalReads: true,
   simplifiers: [renumbered(valuesOf('submit'))],

@@ -43,10 +43,12 @@ function keyCountOf({ keyCount }: WorkloadOptions): number {
 /** Elements are assigned to sets round-robin, so a repeated element goes to the same set. */
 class SetOperations implements Generator {
   readonly #keyCount: number;
+  readonly #repeats: boolean;
   readonly #next: number;
 
-  constructor(keyCount: number, next = 0) {
+  constructor(keyCount: number, repeats: boolean, next = 0) {
     this.#keyCount = keyCount;
+    this.#repeats = repeats;
     this.#next = next;
   }
 
@@ -56,11 +58,12 @@ class SetOperations implements Generator {
     if (random.unit() * Math.max(READ_PER_OP / READ_RATIO_MAX, size) < READ_PER_OP) {
       return nextOpThen(readOf(random.int(this.#keyCount)), context, this);
     }
-    const isRepeated = this.#next > 0 && random.chance(REPEAT_RATIO);
+    const isRepeated = this.#repeats && this.#next > 0 && random.chance(REPEAT_RATIO);
     const back = isRepeated ? 1 + random.int(Math.min(this.#next, REPEATED_MAX)) : 0;
     const element = this.#next - back;
     const add = { f: 'add', key: element % this.#keyCount, value: element };
-    return nextOpThen(add, context, isRepeated ? this : new SetOperations(this.#keyCount, element + 1));
+    const rest = isRepeated ? this : new SetOperations(this.#keyCount, this.#repeats, element + 1);
+    return nextOpThen(add, context, rest);
   }
 
   update(): Generator {
@@ -101,7 +104,7 @@ const setWorkload: Workload = {
       doc: 'Returns every element of the set once. Stale reads are not allowed.',
     },
   ],
-  generator: (options) => new SetOperations(keyCountOf(options)),
+  generator: (options) => new SetOperations(keyCountOf(options), options.repeats !== false),
   finalGenerator,
   hasRepeatableFinalReads: true,
   simplifiers: [firstKeys, renumbered(valuesOf('add'))],

@@ -28,7 +28,8 @@ export interface StaleObservation {
 const ATTEMPTS_MAX = 20;
 const REPEATED_SUBMISSION =
   'The workload submits some ids again on purpose, as a client does that got no response. The system can ' +
-  'recognize that only if each request carries the id, as in an idempotency key.';
+  'recognize that only if each request carries the id, as in an idempotency key. A client description ' +
+  'can turn these retries off with "repeats: false".';
 
 /** `request #7`, `request "a"`. A bare number would read as a count. */
 function requestName(id: EffectId): string {

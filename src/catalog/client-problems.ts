@@ -83,12 +83,14 @@ function* problemsOf(
       .slice(0, sections.indexOf(section))
       .flatMap(({ setUp }) => setUp.flatMap(savedBy));
     yield* stepsProblems(section, 'setUp', [...globals, ...perRun, ...earlier, ...fromLogin], path);
+    yield* stepsProblems(section, 'afterStart', [...globals, ...saved], path);
     yield* stepsProblems(section, 'login', [...globals, ...fromSetUp], path);
     yield* placeholderProblems(section.given.tls, ['dir'], [...path, 'tls']);
     if (hasBare5xx(section.given.loggedOut as Step['conflict']))
       yield problemAt([...path, 'loggedOut'], 'may list a status of 5xx only with "body" or "contains"');
     const common = Object.entries(section.given).filter(
-      ([name]) => !['setUp', 'login', 'tls', 'resources'].includes(name) && !section.operations.has(name),
+      ([name]) =>
+        !['setUp', 'afterStart', 'login', 'tls', 'resources'].includes(name) && !section.operations.has(name),
     );
     yield* placeholderProblems(
       Object.fromEntries(common),

@@ -142,7 +142,8 @@ const BROKERS = {
 const wait = v.optional(duration('at least 0'));
 const OPTIONS: Readonly<Record<string, v.ObjectEntries>> = {
   queue: { ...BROKERS, wait, atLeastOnce: v.optional(flag) },
-  effects: { wait, settle: wait, atLeastOnce: v.optional(flag) },
+  effects: { wait, settle: wait, atLeastOnce: v.optional(flag), repeats: v.optional(flag) },
+  set: { repeats: v.optional(flag) },
 };
 
 const HEADER_NAME = 'the name of a header, such as Idempotency-Key';
@@ -195,7 +196,7 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
 
 function schemaOf(workload: string): v.GenericSchema {
   const section = (steps: v.GenericSchema, own: v.ObjectEntries) => {
-    const names = [...Object.keys(CONTRACTS[workload]!.operations), 'setUp'];
+    const names = [...Object.keys(CONTRACTS[workload]!.operations), 'setUp', 'afterStart'];
     const resources = workload === 'resources' ? resourceFields(steps) : {};
     return v.optional(
       strictFields({

@@ -24,7 +24,8 @@ export function savedBy({ save = {} }: Step): string[] {
 }
 
 export function* stepsProblems(section: Section, f: string, known: readonly string[], at: Path): Problems {
-  const steps = f === 'setUp' || f === 'login' ? section[f] : section.operations.get(f)!;
+  const steps =
+    f === 'setUp' || f === 'afterStart' || f === 'login' ? section[f] : section.operations.get(f)!;
   const given = section.given[f];
   for (const [i, step] of steps.entries()) {
     const path = Array.isArray(given) ? [...at, f, i] : [...at, f];
@@ -82,7 +83,7 @@ function stepProblem(step: Step, f: string): string | undefined {
   } catch (error) {
     return `has a bad "pattern": ${messageOf(error)}`;
   }
-  return sql === undefined ? undefined : statementProblem(sql, f !== 'setUp');
+  return sql === undefined ? undefined : statementProblem(sql, f !== 'setUp' && f !== 'afterStart');
 }
 
 function pagingProblem(step: Step, f: string): string | undefined {

@@ -38,3 +38,9 @@ export function misfitOf(
     exchanges: exchanges.map((each) => session.shownExchange(each)),
   };
 }
+
+/** The last request with its response, or the problem if nothing was sent. */
+export function failureText({ exchanges, problem }: Misfit): string {
+  const last = exchanges.at(-1);
+  return last === undefined ? problem : `${last.request}: ${last.response}`;
+}

@@ -8,6 +8,7 @@ export interface Section {
   readonly protocol: ProtocolName;
   readonly given: Endpoint & Readonly<Record<string, unknown>>;
   readonly setUp: readonly Step[];
+  readonly afterStart: readonly Step[];
   readonly login: readonly Step[];
   readonly operations: ReadonlyMap<string, readonly Step[]>;
 }
@@ -35,6 +36,7 @@ export function sectionsOf(workload: string, description: ClientDescription): Se
       protocol,
       given,
       setUp: stepsOf('setUp'),
+      afterStart: stepsOf('afterStart'),
       login: stepsOf('login'),
       operations: new Map(operations),
     };

@@ -3,6 +3,7 @@ import type { AsyncClient } from '../core/client.ts';
 import type { ClientDescription } from '../target/client-description.ts';
 import type { ClientSession, Misfit, SessionOptions } from '../target/described-client.ts';
 import type { ServerAddress, ServerNode } from '../target/server-target.ts';
+import { runAfterStart } from './after-start.ts';
 import { SessionClient } from './client.ts';
 import { CONTRACTS, FIXED_KEYS, type ResultKind } from './contracts.ts';
 import { type Attempt, Link } from './link.ts';
@@ -55,6 +56,14 @@ export class Session implements ClientSession {
   setUp(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
     this.nodes = nodes;
     return this.#setUp.run(nodes);
+  }
+
+  afterStartOf(node: ServerNode, isClientNode: boolean): (() => Promise<void>) | undefined {
+    const sections = this.mapping.sections.filter(
+      ({ afterStart, given: { role } }) =>
+        afterStart.length > 0 && (role === undefined ? isClientNode : role === node.role),
+    );
+    return sections.length === 0 ? undefined : () => runAfterStart(this, sections, node);
   }
 
   client(node: ServerNode): AsyncClient {

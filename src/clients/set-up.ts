@@ -3,7 +3,7 @@ import type { Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { ACCOUNTS, BALANCE } from './contracts.ts';
 import { type Attempt, type Call, Link, notConnected, unsent } from './link.ts';
-import { isRejected, misfitOf } from './misfit.ts';
+import { failureText, isRejected, misfitOf } from './misfit.ts';
 import type { Step } from './protocol.ts';
 import type { Section } from './sections.ts';
 import type { Session } from './session.ts';
@@ -67,8 +67,7 @@ export class SetUp {
     ]);
     this.#rejectedSinceMs = isRejected(attempt) ? (this.#rejectedSinceMs ?? nowMs()) : undefined;
     if (nowMs() - (this.#rejectedSinceMs ?? Infinity) >= REJECTED_MS_MAX) return misfit;
-    const shown = misfit.exchanges.map(({ request, response }) => `${request}: ${response}`);
-    throw new Error(shown.at(-1) ?? misfit.problem);
+    throw new Error(failureText(misfit));
   }
 
   /** Any step may be the one that registers the user, so a failed login is tried again after each. */

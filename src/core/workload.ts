@@ -39,6 +39,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly smallCounters?: boolean;
   /** The optional functions that the description of the client leaves out. */
   readonly omittedFunctions?: readonly string[];
+  /** Set if the description of the client says that a write must not be sent again. */
+  readonly repeats?: false;
   /** The resources that the description of the client has. */
   readonly resources?: readonly ResourceShape[];
   /** Seconds of load with faults. */

@@ -74,8 +74,12 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   }
   if (target.plugin.kind === 'maelstrom') checkProgram(target.plugin.maelstrom);
   const checkers = await checkersOf(scenario, catalog);
-  const { omittedFunctions } = describedClientOf(target.plugin, workload.name) ?? {};
-  const workloadOptions = { ...workloadOptionsOf(scenario), ...(omittedFunctions && { omittedFunctions }) };
+  const { omittedFunctions, description } = describedClientOf(target.plugin, workload.name) ?? {};
+  const workloadOptions = {
+    ...workloadOptionsOf(scenario),
+    ...(omittedFunctions && { omittedFunctions }),
+    ...(description?.repeats === false && { repeats: description.repeats }),
+  };
   return {
     target,
     bug: scenario.bug === null ? null : await catalog.findBug(target, scenario.bug),

@@ -110,7 +110,7 @@ export type OperationName =
   | 'effects'
   | 'append';
 
-type Operations<Step> = { readonly [Name in OperationName | 'setUp']?: Steps<Step> };
+type Operations<Step> = { readonly [Name in OperationName | 'setUp' | 'afterStart']?: Steps<Step> };
 
 /** Where a client connects, and as whom. */
 export interface Endpoint {
@@ -208,6 +208,8 @@ export interface ClientDescription {
   readonly settle?: Duration;
   /** A value may be delivered, or take effect, again. Default: true for AMQP and for MQTT with QoS 1. */
   readonly atLeastOnce?: boolean;
+  /** False makes `set` and `effects` send each value only once, as a plain append needs. Default: true. */
+  readonly repeats?: boolean;
   /** False skips the sequential run that checks this description. */
   readonly check?: boolean;
 }

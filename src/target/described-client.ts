@@ -58,6 +58,8 @@ export interface SessionOptions {
 export interface ClientSession {
   /** Throws while the system is not ready. Resolves to a misfit if it keeps rejecting a step. */
   setUp(nodes: readonly ServerNode[]): Promise<Misfit | undefined>;
+  /** Sends the steps of `afterStart` to the node, and throws if one fails. Undefined if the node has none. */
+  afterStartOf(node: ServerNode, isClientNode: boolean): (() => Promise<void>) | undefined;
   client(node: ServerNode): AsyncClient;
   close(): void;
 }

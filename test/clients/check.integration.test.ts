@@ -86,7 +86,7 @@ describe('a mistake in a description', () => {
   it('that only appends to a set is explained by the check, and without it by the witness', async () => {
     const command = `test target.yaml -w set --set bug=insert ${SHORT} --rate 200`.replace('--rate 40', '');
     expect((await describedUser().run(command)).stderr).toMatch(
-      /returned \[0,1,0\].*repeats some operations on purpose/,
+      /returned \[0,1,0\].*repeats some operations on purpose.*"repeats: false"/,
     );
     const { stdout } = await describedUser(['  set:\n', '  set:\n    check: false\n']).run(command);
     expect(stdout).toMatch(/INVALID.*adds some elements again on purpose.*plain INSERT/s);

@@ -63,7 +63,8 @@ function whyUnexpected(
 
 const REPEATED_ADD =
   'The workload adds some elements again on purpose. If an add only appends, as a plain INSERT does, ' +
-  'the client has made this duplicate, and not the system.';
+  'the client has made this duplicate, and not the system. A client description can prevent it with ' +
+  '"repeats: false".';
 
 /** The witness of a duplicate has at most this many adds of the element. */
 const ADDS_MAX = 20;

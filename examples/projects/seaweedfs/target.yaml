@@ -7,11 +7,11 @@ ready: GET /
 clients:
   set:
     http:
-      # Uploads stall for some seconds after the first one. These uploads wait for that before the load starts.
+      # Uploads stall for some seconds after the first one. These uploads keep that stall out of the load.
       setUp:
         - { request: PUT /warm-up/1, body: x }
         - { request: PUT /warm-up/2, body: x }
         - { request: PUT /warm-up/3, body: x }
       add: { request: 'PUT /logs/{key}?op=append&fsync=true', body: "{value}\n" }
-      # The workload adds some numbers twice, so the pattern takes only the last copy of each.
-      read: { request: 'GET /logs/{key}', notFound: 404, pattern: '\b(\d+)\b(?![^]*\b\1\b)' }
+      read: { request: 'GET /logs/{key}', notFound: 404 }
+    repeats: false

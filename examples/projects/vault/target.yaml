@@ -2,9 +2,8 @@
 # "cas" succeeds only if its version is still the current one.
 # Install vault in the PATH. This target was run with 2.0.1, from conda-forge.
 run: vault server -config=vault.hcl
-beside: ['node {dir}/unseal.mjs {host}:{port}']
 ports: [8200, 8201]
-ready: GET /v1/sys/health
+ready: GET /v1/sys/health?uninitcode=200
 files:
   vault.hcl: |
     disable_mlock = true
@@ -15,8 +14,15 @@ files:
 clients:
   register:
     http:
-      headers: { x-vault-token: test-token }
-      setUp: { request: PUT /v1/kv/data/warm-up, json: { data: { n: 0 } } } # Waits for the sidecar's token.
+      headers: { x-vault-token: '{token}' }
+      setUp:
+        - request: PUT /v1/sys/init
+          json: { secret_shares: 1, secret_threshold: 1 }
+          save: { unsealKey: 'keys[0]', token: root_token }
+        - &unseal { request: PUT /v1/sys/unseal, json: { key: '{unsealKey}' } }
+        - { request: PUT /v1/sys/mounts/kv, json: { type: kv-v2 } }
+        - { request: PUT /v1/kv/data/warm-up, json: { data: { n: 0 } } } # Waits until the mount serves.
+      afterStart: *unseal
       write: { request: 'PUT /v1/kv/data/{key}', json: { data: { n: '{value}' } } }
       read: { request: 'GET /v1/kv/data/{key}', result: data.data.n, notFound: 404 }
       cas:

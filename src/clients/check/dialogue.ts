@@ -51,11 +51,17 @@ export class Dialogue {
     this.#signal = signal;
   }
 
+  /** Whether the description allows the same write to be sent twice. */
+  get mayRepeat(): boolean {
+    return this.session.mapping.description.repeats !== false;
+  }
+
   /** Sends an operation that changes the state. By default it must succeed. */
   async write(op: Invocation, expectation?: Expectation): Promise<Completion> {
     const { attempt, wasUncertain } = await this.#persistently(op);
     const { completion } = attempt;
-    const isIdempotent = ['write', 'submit'].includes(op.f) || this.session.mapping.workload === 'set';
+    const isIdempotent =
+      this.mayRepeat && (['write', 'submit'].includes(op.f) || this.session.mapping.workload === 'set');
     if (wasUncertain && !isIdempotent && completion.type !== 'info') throw new Ended(null);
     const fits = expectation?.fits(completion, attempt) ?? completion.type === 'ok';
     if (!fits) throw this.#misfit(op, attempt, expectation, op.f === 'dequeue');

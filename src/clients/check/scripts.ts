@@ -12,6 +12,7 @@ export const LATE_KEY = 1000;
 /** A cache could keep the result of a first read, so that read has a key of its own where possible. */
 const UNWRITTEN_KEY = 1;
 const REPEATS = 'the workload repeats some operations on purpose';
+const NO_REPEATS = 'to send each value only once, write "repeats: false" beside the protocol';
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 const sorted = (list: readonly unknown[]): unknown[] => list.toSorted((a, b) => Number(a) - Number(b));
@@ -60,7 +61,7 @@ const REPEATED: Expectation = {
     type === 'ok' ||
     attempt.exchanges.at(-1)?.response?.hasErrorsOnlyInBody === true ||
     (type === 'fail' && message === undefined),
-  hint: () => `${REPEATS}; list the response to a repetition under "ok"`,
+  hint: () => `${REPEATS}; list the response to a repetition under "ok"; ${NO_REPEATS}`,
 };
 
 async function register(dialogue: Dialogue): Promise<void> {
@@ -114,11 +115,11 @@ async function set(dialogue: Dialogue, keys: readonly number[]): Promise<void> {
   await dialogue.read({ ...read, key: keys.at(-1)! }, initially(returns([])));
   for (const value of [0, 1]) await dialogue.write({ ...add, value });
   await dialogue.read(read, both);
-  await dialogue.write({ ...add, value: 0 }, REPEATED);
-  const hint = () =>
-    `${REPEATS}, so "add" must ignore an existing element, or "read" must return each only once; ` +
-    'to test a plain append, describe the workload "effects" with "atLeastOnce: true"';
-  await dialogue.read(read, { ...both, hint });
+  if (dialogue.mayRepeat) {
+    await dialogue.write({ ...add, value: 0 }, REPEATED);
+    const hint = () => `${REPEATS}, so "add" must ignore an existing element; ${NO_REPEATS}`;
+    await dialogue.read(read, { ...both, hint });
+  }
   await longList(dialogue, add, read);
 }
 
@@ -132,7 +133,7 @@ async function effects(dialogue: Dialogue): Promise<void> {
   await dialogue.read(read, initially(returns([])));
   for (const value of [0, 1]) await dialogue.write({ ...submit, value });
   await dialogue.read(read, returns([0, 1], ids));
-  await dialogue.write({ ...submit, value: 0 }, REPEATED);
+  if (dialogue.mayRepeat) await dialogue.write({ ...submit, value: 0 }, REPEATED);
   await longList(dialogue, submit, read);
 }
 

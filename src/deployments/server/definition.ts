@@ -21,6 +21,8 @@ export function simulatedLimitS(declaredS: number | undefined): number {
 export interface LifeCycle {
   readonly port: number | undefined;
   readonly ready: (() => unknown) | undefined;
+  /** Runs before the readiness checks of each start, and is retried while it throws. */
+  readonly afterStart?: (() => Promise<void>) | undefined;
   readonly startTimeoutS: number;
   readonly readyTimeoutS: number;
   readonly restart: RestartPolicy;

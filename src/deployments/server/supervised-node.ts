@@ -84,11 +84,12 @@ export class SupervisedNode {
     this.#supervision = supervision;
   }
 
-  /** Its `ready` function, and the deployment's health check. */
+  /** What must succeed after each start, in order. */
   get checks(): Pick<Polling, 'check' | 'silence'>[] {
-    const { ready } = this.lifeCycle;
+    const { afterStart, ready } = this.lifeCycle;
     const { probe } = this.driver;
     return [
+      ...(afterStart ? [hookCheck('afterStart', afterStart)] : []),
       ...(probe
         ? [{ check: async () => (await probe()).problem, silence: 'did not respond to its health check' }]
         : []),

@@ -362,7 +362,10 @@ export class ServerSystem implements SimSystem {
     this.supervisor = new Supervisor({
       nodes: this.#nodes,
       clock,
-      lifeCycleOf: (node) => nodeSet.lifeCycleOf(target, node),
+      lifeCycleOf: (node) => ({
+        ...nodeSet.lifeCycleOf(target, node),
+        afterStart: this.#access!.afterStartOf(node),
+      }),
       driverOf: (node) => {
         const plain = this.#driverOf(node, nodeSet.lifeCycleOf(target, node), clock);
         const isStarting = (): boolean => this.supervisor!.viewOf(node.id).isStarting === true;

@@ -75,6 +75,7 @@ export class ServerAccess {
   readonly #roles = new Map<NodeId, string>();
   readonly #lines = new Map<NodeId, string[]>();
   readonly #clientErrors = new Set<string>();
+  #isSetUp = false;
   #isClosed = false;
 
   constructor(options: ServerAccessOptions) {
@@ -137,6 +138,11 @@ export class ServerAccess {
         misfit = await this.#session!.setUp(this.#clientNodes.map((node) => this.#asClientsReach(node)));
       });
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
+    this.#isSetUp = true;
+    for (const node of nodes) {
+      const afterStart = this.afterStartOf(node);
+      if (afterStart !== undefined) await this.#runSetUp(`${node.id}: afterStart`, afterStart);
+    }
     if (this.#isClosed) return;
     if (this.#tests !== undefined) await this.#tests.rehearse(this.#options.opTimeoutMs, afterTests);
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
@@ -148,6 +154,16 @@ export class ServerAccess {
       throw new BadInputError('not-installed', withInstallAdvice(toInstall, message), error);
     });
     void this.#pollRoles();
+  }
+
+  /** The steps may use what `setUp` saves, so those of the first start are left to the end of `setUp`. */
+  afterStartOf(node: ServerNode): (() => Promise<void>) | undefined {
+    const isClientNode = this.#clientNodes.some(({ id }) => id === node.id);
+    const afterStart = this.#session?.afterStartOf(node, isClientNode);
+    if (afterStart === undefined) return undefined;
+    return async () => {
+      if (this.#isSetUp) await afterStart();
+    };
   }
 
   /** The client programs that are in use, if they are real processes. */

@@ -26,7 +26,10 @@ export function realSupervisor(
     clock: REAL_CLOCK,
     hasSingleDeadline: isProject(target),
     lifeCycleOf(node) {
-      const lifeCycle = lifeCycleOf(target, node, (declaredS) => startLimitS(spec, declaredS));
+      const lifeCycle = {
+        ...lifeCycleOf(target, node, (declaredS) => startLimitS(spec, declaredS)),
+        afterStart: access.afterStartOf(node),
+      };
       if (!isProject(target)) return lifeCycle;
       // The project's files have the order and the restart policies, and one setting limits the whole start.
       const declaredS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
