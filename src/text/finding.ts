@@ -1,6 +1,13 @@
 /** An exported finding as Markdown for an issue, and as lines for the console. */
-import type { FileEdit, Finding, OmissionReason, Version } from '../views/finding.ts';
+import {
+  type FileEdit,
+  type Finding,
+  isLibrary,
+  type OmissionReason,
+  type Version,
+} from '../views/finding.ts';
 import { timelineLines } from './explain/console.ts';
+import { findingTitle } from './finding-title.ts';
 import { grouped, labelled, plural } from './format.ts';
 import { fenced, inert } from './results/markdown-text.ts';
 
@@ -24,6 +31,15 @@ const REASONS: Readonly<Record<OmissionReason, string>> = {
   results: "faultline's own output",
 };
 
+/** Only the reporter knows these. The prompts are visible, so that they are not overlooked. */
+const REPORTER_SECTIONS: readonly string[] = [
+  '## Expected behaviour',
+  "_Reporter: quote the promise that this failure breaks, with a link to the project's documentation._",
+  '## Control',
+  '_Reporter: give a similar test that passes, such as the same load with another setting or fault. ' +
+    'Say whether you have confirmed the failure without faultline._',
+];
+
 export function findingMarkdown(finding: Finding): string {
   const { failure, cause, versions, variables } = finding;
   const { conclusion = [], anomaly, advice = [] } = cause;
@@ -33,9 +49,11 @@ export function findingMarkdown(finding: Finding): string {
       ? `on the deployment "${inert(finding.on)}"`
       : 'in its deterministic simulator';
   const parts = [
-    `# ${inert(anomaly ?? `${failure.checker}: ${failure.type}`).replace(/^[a-z]+ /, capitalized)}`,
+    `# ${inert(findingTitle(finding))}`,
     `faultline, a fault injection tool, found this failure ${where}. ` +
       `Its checker "${inert(failure.checker)}" reports the anomaly "${inert(failure.type)}".`,
+    anomaly !== undefined && `> ${sentence(anomaly)}`,
+    ...REPORTER_SECTIONS,
     '## Conclusion',
     ...[...conclusion, ...advice].map(sentence),
     '## Steps',
@@ -43,7 +61,7 @@ export function findingMarkdown(finding: Finding): string {
     fenced(timelineLines(cause).join('\n'), 'text'),
     bullets(cause.findings),
     '## Versions',
-    ...versionTables(versions),
+    ...versionTables(finding),
     '## Reproduce',
     'faultline is not in the npm registry: `npm ci && npm pack` in its repository builds its tarball. ' +
       'Put the tarball into the directory of the attached files, and run these commands there.',
@@ -66,10 +84,6 @@ export function exportedLines(finding: Finding): string[] {
     ...limited(omittedLines(finding)).map((line) => labelled('left out', line)),
     labelled('check', checkSentence(finding)),
   ];
-}
-
-function capitalized(word: string): string {
-  return word[0]!.toUpperCase() + word.slice(1);
 }
 
 /** A conclusion has statements in backticks, which stay code. */
@@ -105,13 +119,16 @@ function bullets(lines: readonly string[]): string {
     .join('\n');
 }
 
-function versionTables(versions: readonly Version[]): string[] {
-  const libraries = versions.filter(({ source }) => ['npm', 'pip', 'gem'].includes(source));
-  if (libraries.length <= UNFOLDED_MAX) return [versionTable(versions)];
+function versionTables({ versions, keyPackages }: Finding): string[] {
+  const isKey = ({ name }: Version): boolean => keyPackages.some((each) => each.name === name);
+  const shown = [...keyPackages, ...versions.filter((each) => !isLibrary(each))];
+  const others = versions.filter((each) => isLibrary(each) && !isKey(each));
+  if (keyPackages.length + others.length <= UNFOLDED_MAX || others.length === 0)
+    return [versionTable([...shown, ...others])];
   return [
-    versionTable(versions.filter((each) => !libraries.includes(each))),
-    `<details><summary>${plural(libraries.length, 'package')} that the run loaded</summary>`,
-    versionTable(libraries),
+    versionTable(shown),
+    `<details><summary>${plural(others.length, 'more package')} that the run loaded</summary>`,
+    versionTable(others),
     '</details>',
   ];
 }

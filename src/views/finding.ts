@@ -1,11 +1,17 @@
 /** An exported finding: what its report and the console say about it. */
+import type { FaultTraits } from '../core/faults/fault-kind.ts';
 import type { Failure } from '../core/reproduction.ts';
+import type { AnomalySeverity } from '../core/verdict/anomaly-traits.ts';
 import type { Cause } from './report.ts';
 
 export interface Version {
   readonly name: string;
   readonly version: string;
   readonly source: 'runtime' | 'npm' | 'pip' | 'gem' | 'Debian' | 'conda' | 'image' | 'program';
+}
+
+export function isLibrary({ source }: Version): boolean {
+  return source === 'npm' || source === 'pip' || source === 'gem';
 }
 
 export type FileEdit = 'credentials' | 'paths' | 'sources';
@@ -25,10 +31,15 @@ export interface OmittedFile {
 
 export interface Finding {
   readonly failure: Failure;
+  readonly severity: AnomalySeverity;
+  /** The faults of the run that the report describes. */
+  readonly faults: readonly FaultTraits[];
   readonly cause: Cause;
   readonly on: string;
   readonly isShrunk: boolean;
   readonly versions: readonly Version[];
+  /** The libraries among `versions` that the failure most likely concerns. */
+  readonly keyPackages: readonly Version[];
   readonly copied: readonly CopiedFile[];
   readonly omitted: readonly OmittedFile[];
   /** The environment variables whose values the reader must supply. */

@@ -6,6 +6,7 @@ import { nightly } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const TOKEN = 'made-up-t0ken';
+const PASSWORD = 'made-up-pa55';
 const FILES = {
   'package.json': '{ "dependencies": { "forgetful": "1.2.3" } }',
   'node_modules/forgetful/package.json': '{ "name": "forgetful", "version": "1.2.3" }',
@@ -20,6 +21,7 @@ const FILES = {
   'target.yaml': `
 run: node {dir}/api.cjs {host}
 ports: [8080]
+settings: { adminPassword: unset }
 clients:
   set:
     check: false
@@ -34,7 +36,9 @@ describe('an exported finding', { timeout: 300_000 }, () => {
 
   beforeAll(async () => {
     user = new InProcessUser(FILES);
-    await user.run('test target.yaml --on sim -t 1 --rate 5 --seed 1 --no-report');
+    await user.run(
+      `test target.yaml --on sim -t 1 --rate 5 --seed 1 --no-report --set adminPassword=${PASSWORD}`,
+    );
     expect((await user.run('export latest --finding out')).stderr).toMatch(
       /run "faultline explain .*" first/,
     );
@@ -63,9 +67,10 @@ describe('an exported finding', { timeout: 300_000 }, () => {
       'target.yaml',
     ]);
     const all = names.map((name) => user.read('out', name)).join('\n');
-    for (const text of [TOKEN, user.dir, '<img', 'planted']) expect(all).not.toContain(text);
+    for (const text of [TOKEN, PASSWORD, user.dir, '<img', 'planted']) expect(all).not.toContain(text);
     for (const text of ['| forgetful | 1.2.3 | npm |', 'POST /add/', 'faultline test shrunk.json'])
       expect(user.read('out/FINDING.md')).toContain(text);
+    expect(user.read('out/FINDING.md')).toMatch(/^# .* without any fault, with forgetful 1\.2\.3\n/);
   });
 
   it.each([

@@ -3,7 +3,7 @@ import { existsSync, lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, wri
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
-import { BadInputError } from '../../core/errors.ts';
+import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import { ROOT } from '../../deployments/linux/package-root.ts';
 import type { Context } from '../../engine/context.ts';
@@ -65,6 +65,8 @@ export async function copyReproduces(
     const env = { PATH: [...test.searchPath, process.env.PATH].join(path.delimiter) };
     const options = { cwd, env, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
     const { stdout, stderr } = await execa(process.execPath, args, options);
+    // The report must not say that the files fail to reproduce, if their test has not finished.
+    if (signal.aborted) throw new FaultlineError('interrupted', 'interrupted before the finding was written');
     const { run, error }: { run?: string; error?: { message: string } } = JSON.parse(stdout || '{}');
     const result = run ? readRun(run).result : null;
     if (anomaliesLike(test.failure, result?.results ?? []).length > 0) return true;

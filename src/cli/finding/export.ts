@@ -5,12 +5,15 @@ import { parseEnv } from 'node:util';
 import { EnvironmentMask } from '../../clients/environment-mask.ts';
 import { isYamlFile } from '../../core/compose-files.ts';
 import { BadInputError } from '../../core/errors.ts';
+import { faultTraits } from '../../core/faults/fault-kind.ts';
 import { maelstromCommandOf } from '../../core/maelstrom-command.ts';
+import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import type { Provenance } from '../../core/verdict/run-result.ts';
 import type { Context } from '../../engine/context.ts';
 import { provenanceOf } from '../../engine/provenance.ts';
 import { maskOf } from '../../run/mask.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
+import { anomaliesLike } from '../../run/trial.ts';
 import { isWithin } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { FILES } from '../../store/run-directory.ts';
@@ -24,6 +27,7 @@ import type { CopiedFile, FileEdit, Finding, Version } from '../../views/finding
 import { checkIsNew, copyReproduces, writeDirectory } from './directory.ts';
 import { findInputs } from './inputs.ts';
 import { usedVersions } from './installations.ts';
+import { keyPackages } from './key-packages.ts';
 import { MachinePaths } from './machine-paths.ts';
 import { installCommands, withoutOwnSources } from './manifests.ts';
 import { type ProjectFile, ProjectFiles, REPORT_FILE } from './project-files.ts';
@@ -81,7 +85,12 @@ export async function exportFinding(request: FindingRequest, context: Context): 
     Object.entries(parseEnv(text) as Record<string, string>),
   );
   const masks = [maskOf(inputs.target, scenario.workload), new EnvironmentMask([], {}, variables)];
-  const standIns = new StandIns(texts, masks);
+  const settings = Object.entries(scenario.settings).map(([name, { value }]) => ({
+    file: path.join(base, shrunk ? FILES.shrunk : REPORT_FILE),
+    name,
+    value: String(value),
+  }));
+  const standIns = new StandIns(texts, masks, settings);
   const paths = new MachinePaths(base, inputs.native);
   const hasPlaceholders = (file: string): boolean =>
     inputs.target.kind === 'server' && isYamlFile(file) && file === path.resolve(scenario.target);
@@ -102,14 +111,18 @@ export async function exportFinding(request: FindingRequest, context: Context): 
   const versions = usedVersions(inputs.read, inputs.native, inputs.images, installationOf(inputs.target));
   const shareable = (text: string): string => paths.hidden(standIns.replacedInExcerpt(text));
   const copy = { files, failure, installations, base, searchPath: paths.searchPath };
+  const { results, faults } = inputs.replayed ?? subject.result!;
   const finding: Finding = {
     failure,
+    severity: anomalyTraits(anomaliesLike(failure, results)[0] ?? failure).severity,
+    faults: faults.filter(({ isPreparatory }) => !isPreparatory).map(faultTraits),
     cause: JSON.parse(JSON.stringify(subject.cause), (_, each) =>
       typeof each === 'string' ? shareable(each) : each,
     ),
     on: path.basename(scenario.on),
     isShrunk: subject.isShrunk,
     versions: [...runtimeVersions(provenance), ...versions],
+    keyPackages: keyPackages(versions, subject.cause.steps, texts),
     copied,
     omitted: [...own.omitted].map(([file, reason]) => ({
       path: isWithin(base, file) ? relative(file) : path.basename(file),

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { quoted } from '../../core/escaping/shell-word.ts';
 import { composeInputs } from './compose-inputs.ts';
 import { usedVersions } from './installations.ts';
 import { MachinePaths } from './machine-paths.ts';
@@ -76,6 +77,8 @@ describe('the files of a finding', () => {
     ['a.conf', 'requirepass t0ps3cret', 't0ps3cret'],
     ['a.js', "const key = process.env.API_KEY ?? 't0ps3cret';", 't0ps3cret'],
     ['a.py', 'SECRET_KEY = "t0p(s3cret"', 't0p(s3cret'],
+    ['a.sql', "CREATE ROLE app LOGIN PASSWORD 't0ps3cret';", 't0ps3cret'],
+    ['a.sql', "CREATE USER app IDENTIFIED BY 'swordfish';", 'swordfish'],
   ])('get one stand-in for each credential: %s, %j', (file, text, secret) => {
     const standIns = new StandIns(new Map([[file, text]]), []);
     expect(standIns.replaced(text)).toBe(text.replaceAll(secret, 'Redacted1'.padEnd(secret.length, 'x')));
@@ -90,6 +93,17 @@ describe('the files of a finding', () => {
   ])('keep text that the program needs: %s, %j', (file, text, isDoubtful) => {
     const standIns = new StandIns(new Map([[file, text]]), []);
     expect([standIns.replaced(text), standIns.doubtful.has(file)]).toEqual([text, isDoubtful]);
+  });
+
+  it('get a stand-in for a setting that is a credential, also in a quoted command', () => {
+    const settings = [
+      { file: 'shrunk.json', name: 'adminPassword', value: "t0p's3cret" },
+      { file: 'shrunk.json', name: 'mode', value: 'fast-2' },
+    ];
+    const standIns = new StandIns(new Map(), [], settings);
+    expect(standIns.replaced(`--set ${quoted("adminPassword=t0p's3cret")} --set mode=fast-2`)).toBe(
+      "--set 'adminPassword=Redacted1x' --set mode=fast-2",
+    );
   });
 
   it('name programs and packages by version, and not by path', () => {

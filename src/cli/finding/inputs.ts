@@ -27,6 +27,8 @@ export interface Inputs extends NeededFiles {
   readonly target: LoadedTarget;
   readonly native: readonly NativeInput[];
   readonly images: readonly string[];
+  /** Only for a simulated failure. */
+  readonly replayed: RunOutcome | undefined;
 }
 
 export async function findInputs(subject: Subject, context: Context): Promise<Inputs> {
@@ -38,20 +40,21 @@ export async function findInputs(subject: Subject, context: Context): Promise<In
   let outcome: RunOutcome | undefined;
   if (shrunk !== undefined) outcome = await observeInputs(seen, () => replay(subject, context));
   else if (needsProbe) outcome = await observeInputs(seen, () => probe(scenario, context));
+  const replayed = shrunk && outcome;
   const native = outcome?.nativeFiles ?? [];
   const read = [...seen, ...native.filter((each) => typeof each === 'string')].map((each) =>
     path.resolve(each),
   );
   if (target.kind === 'compose') {
     const declared = composeInputs(composeTarget(target).stack);
-    return { ...declared, target, native, read: [...read, ...declared.read] };
+    return { ...declared, target, native, replayed, read: [...read, ...declared.read] };
   }
   const trees: Tree[] = [];
   if (needsProbe && outcome === undefined) {
     context.observer.note('the simulator cannot show which files the target reads; copying its directory');
     trees.push({ root: path.resolve(installationOf(target).from ?? path.dirname(file)) });
   }
-  return { target, native, read, trees, withheld: new Map(), images: [] };
+  return { target, native, replayed, read, trees, withheld: new Map(), images: [] };
 }
 
 async function replay({ scenario, failure, shrunk }: Subject, context: Context): Promise<RunOutcome> {

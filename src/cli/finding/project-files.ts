@@ -16,8 +16,10 @@ export const REPORT_FILE = 'FINDING.md';
 const FILE_BYTES_MAX = 4 << 20;
 const FILES_MAX = 10_000;
 const ENVIRONMENT_FILE = /(\.env(rc)?|\/\.env\.[^/]*)$/;
-const KEY_FILE =
-  /\/\.(ssh|aws|kube|gnupg|git)\/|\.(npmrc|netrc|pypirc|pgpass|git-credentials|key|p12|pfx|jks)$/;
+const KEY_FILE = new RegExp(
+  String.raw`/\.(ssh|aws|kube|gnupg|git)/|/\.docker/config\.json$|` +
+    String.raw`\.(npmrc|netrc|pypirc|pgpass|git-credentials|key|p12|pfx|jks)$`,
+);
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY/;
 
 /** A file or directory that is needed as a whole, or as far as `selects` accepts its files. */

@@ -22,6 +22,8 @@ export interface Subject {
   readonly failure: Failure;
   readonly cause: Cause;
   readonly isShrunk: boolean;
+  /** Only for a real failure: the result of the run that the finding describes. */
+  readonly result?: StoredRun['result'];
   /** Only for a simulated failure. */
   readonly shrunk?: Reproduction;
 }
@@ -60,7 +62,8 @@ function realSubject(stored: StoredRun): Subject {
   // An explanation with a command describes a rerun, and any other the original run.
   const isExplained = rerun !== undefined && stored.cause?.reproduce !== undefined;
   const cause = isExplained ? stored.cause! : causeOfStored(described, failure);
-  return { scenario: described.scenario, failure, cause, isShrunk: rerun !== undefined };
+  const { scenario, result } = described;
+  return { scenario, failure, cause, isShrunk: rerun !== undefined, result };
 }
 
 /** Shrinking retains a failing rerun of its schedule. Only that run records the shrunk load and length. */

@@ -1,0 +1,50 @@
+/** Selects the few third-party packages that a finding is about, from all that the run loaded. */
+import path from 'node:path';
+import { packagePath } from '../../core/code-position.ts';
+import { isLibrary, type Version } from '../../views/finding.ts';
+import { isCited, type RunSteps } from '../../views/steps.ts';
+
+/**
+ * The libraries in the stacks of the steps that the conclusion cites, or else the project's direct
+ * dependencies. `texts` are the contents of the exported files, by path.
+ */
+export function keyPackages(
+  versions: readonly Version[],
+  steps: RunSteps | undefined,
+  texts: ReadonlyMap<string, string>,
+): Version[] {
+  const libraries = versions.filter(isLibrary);
+  const loaded = (names: readonly string[]): Version[] =>
+    [...new Set(names.map(normalized))].flatMap((name) =>
+      libraries.filter((each) => normalized(each.name) === name),
+    );
+  const cited = loaded(steps === undefined ? [] : citedPackages(steps));
+  return cited.length > 0 ? cited : loaded([...texts].flatMap(([file, text]) => dependenciesIn(file, text)));
+}
+
+/** The outermost comes first: it is the one that the project calls. */
+function citedPackages({ steps, frames, addresses }: RunSteps): string[] {
+  // The stack of a client's step has faultline's own libraries.
+  const nodes = new Set(addresses.map(({ node }) => node));
+  return steps
+    .filter((step) => isCited(step) && nodes.has(step.lanes[0]!))
+    .flatMap(({ stack = [] }) => stack.toReversed())
+    .flatMap((index) => /^(@[^/]+\/)?[^/]+/.exec(packagePath(frames[index]?.file ?? '') ?? '')?.[0] ?? []);
+}
+
+function dependenciesIn(file: string, text: string): string[] {
+  const name = path.basename(file);
+  if (name === 'requirements.txt') return text.match(/^\w[\w.-]*/gm) ?? [];
+  if (name !== 'package.json') return [];
+  try {
+    return Object.keys(JSON.parse(text).dependencies ?? {});
+  } catch {
+    // The package manager reports such a file itself.
+    return [];
+  }
+}
+
+/** pip ignores case, and the difference between these separators. */
+function normalized(name: string): string {
+  return name.toLowerCase().replace(/[_.]/g, '-');
+}

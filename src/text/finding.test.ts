@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { findingMarkdown } from './finding.ts';
+import { findingTitle } from './finding-title.ts';
+
+const library = (name) => ({ name, version: '1.0', source: 'npm' });
+const FINDING = {
+  failure: { checker: 'node-exits', type: 'node-exit' },
+  severity: 'crash',
+  faults: [{ kind: 'step', variant: 'reset' }, { kind: 'reset' }],
+  cause: { summary: 'Shrunk.', anomaly: 'node n1 exited: uncaught Error', findings: [], story: { rows: [] } },
+  versions: ['orm', ...'abcdefgh'].map(library),
+  keyPackages: [library('orm')],
+  ...{ on: 'sim', isShrunk: true, copied: [], omitted: [], variables: [], install: [] },
+  ...{ reproduce: 'faultline test', reproduces: true },
+};
+
+it.each([
+  [{}, 'A process exits after a connection reset, with orm 1.0'],
+  [{ keyPackages: [...'abcd'].map(library), faults: [] }, 'A process exits without any fault'],
+  [
+    { keyPackages: [], faults: [{ kind: 'dns' }, {}, { kind: 'kill' }] },
+    'A process exits after several faults',
+  ],
+  [
+    {
+      severity: 'loss',
+      keyPackages: [],
+      versions: [{ name: 'db', version: 'SHA-256 0', source: 'program' }],
+    },
+    'An acknowledged operation is lost after a connection reset, with db',
+  ],
+])('has a short title for %j', (fields, title) => {
+  expect(findingTitle({ ...FINDING, ...fields })).toBe(title);
+});
+
+it('shows the key packages and the anomaly, and folds the other packages', () => {
+  const [shown, folded] = findingMarkdown(FINDING).split('<details>');
+  for (const text of ['| orm | 1.0 | npm |', 'uncaught Error', '## Expected behaviour', '## Control'])
+    expect(shown).toContain(text);
+  expect(shown).not.toContain('| a |');
+  expect(folded).toContain('| a |');
+  expect(folded).not.toContain('| orm |');
+});
+
+it("does not let a package's name become markup", () => {
+  const markdown = findingMarkdown({ ...FINDING, keyPackages: [library('<b>\n# [x](y)')] });
+  expect(markdown.split('\n')[0]).toMatch(/with &lt;b&gt; \\# \\\[x\\\]\\\(y\\\) 1\.0$/);
+});
