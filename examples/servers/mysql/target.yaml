@@ -1,14 +1,17 @@
 # MySQL 8.4 or later. Its mysqld must come before that of MariaDB in your PATH.
 settings:
   flush: { default: '1', choices: ['0', '1', '2'], doc: The value of innodb_flush_log_at_trx_commit. }
+# With tmpdir in {data}, "prepare" changes no other directory, so the simulator can cache its result.
+# The Unix socket is off: a power failure can leave its lock file empty, and MySQL then does not start.
+# The binary log stays on: without it, InnoDB shows a commit to other clients before that commit is durable.
 files:
   my.cnf: |
     [mysqld]
     datadir = {data}/db
-    socket = socket
+    tmpdir = {data}
+    socket =
     mysqlx = 0
     performance-schema = 0
-    skip-log-bin
     skip-name-resolve
     innodb-redo-log-capacity = 8M
   init.sql: |
