@@ -76,6 +76,8 @@ const FAMILIAR_NAMES = {
   'torn-record': 'A node could not start with a torn record in its file',
 } as const;
 
+const SHARED_TRANSACTION = 'Two requests shared one connection, and thus one transaction';
+
 const CRASHES: Readonly<Record<CrashKind, string>> = {
   power: 'lost power',
   kill: 'was killed',
@@ -93,7 +95,8 @@ const LOG_CHARS_MAX = 100;
 /** A shorter gap between two events is an ordinary latency. */
 const NOTABLE_GAP_MS = 200;
 
-function headline({ stage, defect, name }: Diagnosis): string {
+function headline({ stage, defect, name, main }: Diagnosis): string {
+  if (stage === 'committed' && main.kind === 'call' && main.connection === 'same') return SHARED_TRANSACTION;
   return name ? FAMILIAR_NAMES[name] : (HEADLINES[stage] as Readonly<Record<string, string>>)[defect]!;
 }
 
@@ -196,6 +199,8 @@ function clause(event: CauseEvent, earlier: readonly CauseEvent[]): string {
     case 'response':
       if (event.result !== undefined) return `answered ${operationName(event, earlier)} with ${event.result}`;
       if (event.outcome === 'ok') return `acknowledged ${operationName(event, earlier)}`;
+      // A definite failure may be an orderly refusal.
+      if (event.outcome === 'fail') return `reported ${operationName(event, earlier)} as failed`;
       return `answered ${operationName(event, earlier)} with an error`;
     case 'crash':
       return `${CRASHES[event.how]} at ${moment(event.atMs)}${event.prevented ? `, just before ${quoted(event.prevented)}` : ''}`;
