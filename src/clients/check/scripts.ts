@@ -138,10 +138,11 @@ async function effects(dialogue: Dialogue): Promise<void> {
 }
 
 async function bank(dialogue: Dialogue): Promise<void> {
-  const balances = (moved: number): Expectation =>
-    returns(sorted([BALANCE - moved, BALANCE + moved, ...ACCOUNTS.slice(2).map(() => BALANCE)]), (value) =>
-      sorted(Object.values(value ?? {})),
-    );
+  const balances = (moved: number): Expectation => {
+    const all = [BALANCE - moved, BALANCE + moved, ...ACCOUNTS.slice(2).map(() => BALANCE)];
+    const expectation = returns(sorted(all), (value) => sorted(Object.values(value ?? {})));
+    return { ...expectation, expected: JSON.stringify(all) };
+  };
   const hint = (completion: Completion) =>
     Object.values(completion.value ?? {}).some(isObject)
       ? 'name the field of the balances with "result"'
