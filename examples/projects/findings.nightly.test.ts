@@ -11,12 +11,16 @@ import { InProcessUser } from '../../test/cli/in-process.ts';
 import { isInstalled } from '../../test/installed.ts';
 
 const TIMEOUT_MS = 600_000;
-const HAS_POSTGRES = isInstalled('/usr/lib/postgresql/*/bin/postgres');
-const OBSTACLE = whyNoAddon() ?? (HAS_POSTGRES ? undefined : 'it needs PostgreSQL');
+const POSTGRES = '/usr/lib/postgresql/*/bin/postgres';
 
-describe.each(['graphile-worker', 'kysely'])('%s', { timeout: TIMEOUT_MS }, (project) => {
-  if (OBSTACLE !== undefined) {
-    it.skip(`NOT TESTED, ${OBSTACLE}`, () => {});
+describe.each([
+  ['bee-queue', 'redis-server'],
+  ['graphile-worker', POSTGRES],
+  ['kysely', POSTGRES],
+])('%s', { timeout: TIMEOUT_MS }, (project, server) => {
+  const obstacle = whyNoAddon() ?? (isInstalled(server) ? undefined : `it needs ${server}`);
+  if (obstacle !== undefined) {
+    it.skip(`NOT TESTED, ${obstacle}`, () => {});
     return;
   }
 
@@ -27,7 +31,7 @@ describe.each(['graphile-worker', 'kysely'])('%s', { timeout: TIMEOUT_MS }, (pro
 
   beforeAll(async () => {
     cpSync(example, user.dir, { recursive: true });
-    // Both packages declare that they need Node 22. On Node 20, npm only warns, and these runs work.
+    // Some packages declare that they need Node 22. On Node 20, npm only warns, and these runs work.
     await execa('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: user.dir });
   }, TIMEOUT_MS);
 
