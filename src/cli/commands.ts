@@ -153,7 +153,7 @@ const soak: CommandSpec = {
       recipe: {
         list: true,
         takes: 'NAMES',
-        doc: 'Follow only these recipes, such as those that an earlier soak has not tried',
+        doc: 'Follow only these recipes, after a light burst that shows who calls whom in a server',
       },
       'keep-going': {
         short: 'k',

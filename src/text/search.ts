@@ -1,7 +1,9 @@
 /** The lines of a soak's summary about its recipes, and about the facts from which it chose them. */
-import { type SearchSummary, type Topology, untriedRecipes } from '../views/search.ts';
+import { type SearchSummary, type Topology, untriedFaultRecipes, untriedRecipes } from '../views/search.ts';
 import type { SoakResult } from '../views/seed.ts';
 import { grouped, labelled } from './format.ts';
+
+const ADVISED_RECIPES_MAX = 3;
 
 /** The end of the headline. A soak that has found a failure had no reason to try more. */
 export function untriedText({ valid, search }: SoakResult): string {
@@ -23,6 +25,10 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
   return [
     ...(search.topology === undefined ? [] : topologyLines(search.topology)),
     labelled('recipes', 'each seed follows a recipe of faults and load; docs/reference/search.md lists them'),
+    ...line(
+      'ran first, to see who calls whom',
+      search.named?.lightBursts ? ['burst, with a light load'] : [],
+    ),
     ...line('found a failure', [...new Set(failing)]),
     ...line(
       'ran',
@@ -35,6 +41,17 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
     ...line(`not tried (${advice}run at least ${grouped(seedsMin)} seeds)`, untriedNames),
     ...line('left out on this deployment', omittedByNeed(search)),
   ];
+}
+
+/** How to get to faults, if the budget sufficed only for seeds without any. */
+export function faultAdviceLines({ valid, subject, results, search, drawsFaults }: SoakResult): string[] {
+  const names = untriedFaultRecipes(search).slice(0, ADVISED_RECIPES_MAX);
+  if (valid === false || !drawsFaults || subject.budgetMs === undefined || names.length === 0) return [];
+  if (results.some(({ scenario }) => scenario.nemeses.length > 0)) return [];
+  const advice = 'only seeds without faults finished; repeat the command with a larger --budget';
+  // The burst was light already, so another list of recipes would save nothing.
+  if (search?.named?.lightBursts !== undefined) return [labelled('advice', advice)];
+  return [labelled('advice', `${advice},`), labelled('', `or with --recipe ${names.join(',')}`)];
 }
 
 function omittedByNeed({ omitted = [] }: SearchSummary): string[] {

@@ -23,7 +23,7 @@ import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
 import { unfinishedSeedLines } from './running-seed.ts';
-import { searchLines, untriedText } from './search.ts';
+import { faultAdviceLines, searchLines, untriedText } from './search.ts';
 import {
   fewWritesWarnings,
   inapplicableWarnings,
@@ -91,6 +91,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       isProbing: probes !== undefined,
     }),
     ...searchLines(soak),
+    ...faultAdviceLines(soak),
     ...(assertions.length === 0
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),

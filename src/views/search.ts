@@ -37,7 +37,11 @@ export function inapplicableText({ name, reason }: InapplicableRecipe): string {
 
 export interface SearchSummary {
   /** Set if the user has named the recipes. */
-  readonly named?: { readonly inapplicable: readonly InapplicableRecipe[] };
+  readonly named?: {
+    readonly inapplicable: readonly InapplicableRecipe[];
+    /** Set if `burst` is not among them: the finished bursts that ran only to observe the system. */
+    readonly lightBursts?: number;
+  };
   /** Set if the target is a server, and a seed has shown its traffic. */
   readonly topology?: Topology;
   /** The recipes that apply to the system and to the user's options. */
@@ -48,4 +52,10 @@ export interface SearchSummary {
 
 export function untriedRecipes(search: SearchSummary | undefined): readonly RecipeCoverage[] {
   return search?.recipes.filter(({ missingSeeds }) => missingSeeds > 0) ?? [];
+}
+
+const FAULT_FREE_RECIPES: readonly string[] = ['burst', 'light-load'];
+
+export function untriedFaultRecipes(search: SearchSummary | undefined): string[] {
+  return untriedRecipes(search).flatMap(({ name }) => (FAULT_FREE_RECIPES.includes(name) ? [] : name));
 }

@@ -1,5 +1,5 @@
 /** Draws the faults and the victims of each recipe, as the options of one seed. */
-import { BURST } from '../../core/burst.ts';
+import { BURST, LIGHT_BURST } from '../../core/burst.ts';
 import type { FaultKind } from '../../core/faults/fault-kind.ts';
 import { inlineSchedule } from '../../core/faults/fault-schedule.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
@@ -17,9 +17,10 @@ const CLIENTS = { concurrency: '24', opTimeoutS: 5 } as const;
 const TRIGGERED_RATIO = 0.5;
 
 /** After one miss, the burst waits for the system. After each further one, it has half as many clients. */
-export function burst({ misses }: Draw): SeedOptions {
-  const concurrency = Math.max(4, BURST.concurrency / 2 ** Math.max(0, misses - 1));
-  return { concurrency: String(concurrency), nemeses: [], nemesisTargets: [] };
+export function burst({ misses, isLight }: Draw): SeedOptions {
+  const concurrency = Math.max(4, (isLight ? LIGHT_BURST : BURST).concurrency / 2 ** Math.max(0, misses - 1));
+  const load = isLight && { rate: LIGHT_BURST.rate };
+  return { ...load, concurrency: String(concurrency), nemeses: [], nemesisTargets: [] };
 }
 
 /** Timeouts fail such a seed, so neither a cold start nor the speed of the machine may cause them. */

@@ -34,6 +34,8 @@ export interface Choice {
   readonly facts?: SystemFacts | undefined;
   /** What the deployment declares, but its machines have turned out to lack. */
   readonly lacking?: readonly Capability[];
+  /** Set for a burst that the user's list of recipes omits, and that runs only to observe the system. */
+  readonly isLight?: true;
 }
 
 /** What a recipe draws one seed from. */

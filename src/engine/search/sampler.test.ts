@@ -177,3 +177,11 @@ it('combines every membership change with an outage', async () => {
   expect(changing.length).toBeGreaterThan(15);
   expect(changing.filter(({ nemeses }) => nemeses.every((name) => distortions.includes(name)))).toEqual([]);
 });
+
+it('gives a light burst few operations, and still treats it as a burst', async () => {
+  const open = { recipe: 'burst', count: 0, turn: 0, misses: 0, facts: ALONE, isLight: true };
+  const scenario = await scenarioOf({ input: ON_SERVICE, seed: 0, open }, catalog);
+  expect(scenario.rate * scenario.timeLimitS).toBeCloseTo(30);
+  expect(scenario.concurrency).toBe(16);
+  expect(isBurst(scenario)).toBe(true);
+});

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { BURST } from '../../core/burst.ts';
-import { searchLines } from '../../text/search.ts';
+import { faultAdviceLines, searchLines } from '../../text/search.ts';
 import { inapplicableWarnings } from '../../text/warnings.ts';
 import { WAIT } from '../pool/batch.ts';
 import { recipeName } from './recipe-name.ts';
@@ -159,4 +159,34 @@ it('runs a recipe that depends on the requests for each workload, and counts it 
   for (const spec of specs.slice(0, 3)) search.learn(spec, outcomeOf(spec, {}));
   const missing = Object.fromEntries(search.summary.recipes.map((each) => [each.name, each.missingSeeds]));
   expect(missing).toMatchObject({ burst: 0, 'failed-steps': 1, 'slow-steps': 2, 'dependency-down': 1 });
+});
+
+it.each([
+  [['long-faults'], true],
+  [['burst', 'long-faults'], undefined],
+  [undefined, undefined],
+])('with the recipes %j, makes the first burst light and says so: %s', (selected, isLight) => {
+  const search = new Search({ target: 'any' }, { kind: 'server', nodeCount: 3 }, 0, 9, undefined, selected);
+  const spec = search.next(0);
+  expect([spec.open.recipe, spec.open.isLight]).toEqual(['burst', isLight]);
+  search.learn(spec, outcomeOf(spec, {}, []));
+  const lines = searchLines({ valid: true, results: [], search: search.summary });
+  expect(lines.join().includes('burst, with a light load')).toBe(isLight === true);
+});
+
+it.each([
+  [[], undefined, /larger --budget,\n +or with --recipe (?!.*(burst|light-load))[\w-]+,[\w-]+,[\w-]+$/],
+  [[], ['long-faults'], /larger --budget$/],
+  [['kill'], undefined, /^$/],
+])('advises how to get to faults after a seed with %j, given the recipes %j', (nemeses, selected, advice) => {
+  const { summary } = new Search(
+    { target: 'any' },
+    { kind: 'server', nodeCount: 3 },
+    0,
+    9,
+    undefined,
+    selected,
+  );
+  const soak = { valid: 'unknown', subject: { budgetMs: 1000 }, drawsFaults: true, search: summary };
+  expect(faultAdviceLines({ ...soak, results: [{ scenario: { nemeses } }] }).join('\n')).toMatch(advice);
 });

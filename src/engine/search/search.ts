@@ -128,10 +128,11 @@ export class Search {
     const omitted = [...applicableRecipes(this.#input, this.#target, this.#facts()).keys()]
       .map((recipe) => ({ name: recipe.name, needs: this.#unmetNeeds(recipe) }))
       .filter(({ needs }) => needs.length > 0);
+    const light = this.#hasLightBursts && { lightBursts: this.#ledger.coverage(BURST_RECIPE).seeds };
     return {
       recipes,
       ...(omitted.length > 0 && { omitted }),
-      ...(this.#selected && { named: { inapplicable: this.#inapplicable() } }),
+      ...(this.#selected && { named: { inapplicable: this.#inapplicable(), ...light } }),
       ...(this.#observed && { topology: this.#observed }),
     };
   }
@@ -147,10 +148,11 @@ export class Search {
     }
     const [turn, misses] = [this.#firstSeed + count, this.#ledger.misses(recipe)];
     const lacking = this.#lacking.length > 0 && { lacking: this.#lacking };
+    const light = recipe === BURST_RECIPE && this.#hasLightBursts && { isLight: true as const };
     return {
       input: this.#input,
       seed,
-      open: { recipe: recipe.name, count, turn, misses, facts: this.#facts(), ...lacking },
+      open: { recipe: recipe.name, count, turn, misses, facts: this.#facts(), ...lacking, ...light },
     };
   }
 
@@ -204,6 +206,10 @@ export class Search {
     for (const recipe of weights.keys())
       if (this.#unmetNeeds(recipe).length > 0 || !this.#isSelected(recipe)) weights.delete(recipe);
     return weights;
+  }
+
+  get #hasLightBursts(): boolean {
+    return this.#selected?.includes(BURST_RECIPE.name) === false;
   }
 
   /** A burst runs in any case while it must show who calls whom. */
