@@ -15,7 +15,7 @@ export function coverageLines(coverage: SoakCoverage, traits: OutageTraits = {})
   const { isProbing } = traits;
   return [
     ...nemesisLines(coverage, isProbing ? 'probes' : 'operations'),
-    ...(coverage.untried.length === 0 ? [] : listed('never tried', 'no seed had', coverage.untried)),
+    ...untriedLines(coverage),
     ...pairLines(coverage),
     ...outageClauses(coverage, traits).map((clause, i) => labelled(i === 0 ? 'warning' : '', clause)),
     ...codeLines(coverage, 'functions', 'functions'),
@@ -33,6 +33,13 @@ function nemesisLines({ nemeses }: SoakCoverage, load: string): string[] {
   if (nemeses.length === 0) return [];
   const items = nemeses.map(({ name, faults, ok }) => `${name} ${grouped(faults)} (${grouped(ok)})`);
   return listed('nemeses', `effective faults (and ${load} that succeeded during them):`, items);
+}
+
+/** A step fault may kill or reset too, so the line says that these are the names of nemeses. */
+function untriedLines({ untried }: SoakCoverage): string[] {
+  if (untried.length === 0) return [];
+  const noun = untried.length === 1 ? 'nemesis' : 'nemeses';
+  return listed('never tried', `no seed had the ${noun} named`, untried);
 }
 
 function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {

@@ -144,7 +144,9 @@ describe('the coverage of a soak', () => {
   it('names the nemeses that no seed had', () => {
     const totals = new CoverageTotals(['disk-full', 'kill', 'reset']);
     totals.add(seed(['kill'], [], 0));
-    expect(coverageLines(totals.summary)).toContain('never tried   no seed had disk-full, reset');
+    expect(coverageLines(totals.summary)).toContain(
+      'never tried   no seed had the nemeses named disk-full, reset',
+    );
   });
 
   it('merges two compilations of a file by position', () => {
