@@ -67,3 +67,24 @@ describe('log lines', () => {
     expect(shown(NO_RERUNS)).toEqual(['lost leader 3fa9c2e1', 'checkpoint 7', 'slow disk']);
   });
 });
+
+it.each([
+  [
+    ['Error: reset', 'Abort: lost', '    at f (a.js:1) {', '  args: [', '  ],', '}', 'exited {"code":1}'],
+    ['Error: reset', 'Abort: lost', 'exited code 1'],
+  ],
+  [
+    ['job failed', 'Traceback:', '  File "a.py"', '    run()', '    ^^^^^', 'KeyError: id'],
+    ['job failed', 'KeyError: id'],
+  ],
+  [['  Ready', '', '  Home', '  Help'], ['  Ready']],
+  [
+    ['voted', 'elected', 'serving'],
+    ['voted', 'elected', 'serving'],
+  ],
+])('shows the telling lines of %j, which a node logged at one instant', (texts, expected) => {
+  const logs = texts.map((text) => ({ node: 'n1', timeNs: 1e9, text }));
+  const anomaly = { type: 'node-exit', message: '', ops: [], atNs: 1e9 };
+  const rows = timelineOf({ history, logs, faults: [] }, anomaly, NO_RERUNS);
+  expect(rows.map(({ text }) => text)).toEqual(expected);
+});

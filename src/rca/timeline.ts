@@ -12,6 +12,7 @@ import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
 import { stepHitText } from './conclusion/wording/step-faults.ts';
 import { invocationTextAt, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
+import { withMessagesFolded } from './log-messages.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 import { eventText, valueText } from './plain-text.ts';
 import { notableHits, tracedHits } from './steps/step-hits.ts';
@@ -58,7 +59,7 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
     ...(others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near).flatMap(faultRows),
     ...logRows(
       distinctiveLines(
-        logs.filter(({ text }) => !isClientErrorLine(text)).flatMap(readableAssertions),
+        withMessagesFolded(logs.filter(({ text }) => !isClientErrorLine(text))).flatMap(readableAssertions),
         others,
       ).filter(isInPeriod),
     ),
