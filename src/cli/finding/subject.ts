@@ -42,7 +42,11 @@ function simulatedSubject(stored: StoredRun): Subject {
   // Only the explanation of a shrunk run has a command.
   if (!existsSync(file) || cause?.reproduce === undefined) {
     const remedy = `run "faultline explain ${quoted(displayPath(dir))}" first`;
-    throw new BadInputError('bad-option', `a finding needs a shrunk run and its conclusion; ${remedy}`);
+    const advice = cause
+      ? `, but "explain" stopped before it had both; ${remedy}, and let it finish. ` +
+        'If its budget runs out, it prints the command with a larger --budget'
+      : `; ${remedy}`;
+    throw new BadInputError('bad-option', `a finding needs a shrunk run and its conclusion${advice}`);
   }
   const shrunk = readReproduction(file);
   if (!isSimulated(shrunk.scenario))
