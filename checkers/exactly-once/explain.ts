@@ -49,9 +49,8 @@ export class Explainer {
     const done = this.#history.pairOf(submit);
     const at = timesOf(this.#history, [done, read]);
     const request = requestName(id);
-    const loss = this.#wasSeen(id)
-      ? 'and took effect, but the final read lacks that effect'
-      : 'but never took effect';
+    const wasSeen = this.#wasSeen(id);
+    const loss = wasSeen ? 'and took effect, but the final read lacks that effect' : 'but never took effect';
     return this.#evidence(
       [submit, read],
       `${request} was acknowledged at ${at(done)} ${loss}`,
@@ -59,7 +58,7 @@ export class Explainer {
         `Operation ${submit}, which submitted ${request}, succeeded at ${at(done)}.`,
         `Operation ${read}, the final read of the effects, began at ${at(read)} and found none for ${request}.`,
       ],
-      { id, effects: 0 },
+      { id, effects: 0, ...(wasSeen && { wasSeen }) },
     );
   }
 

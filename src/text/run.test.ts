@@ -128,3 +128,16 @@ it('does not credit a retried start to a restart policy', () => {
     /^1 restart by faultline, because a fault had hit the start/,
   );
 });
+
+it.each([
+  ['is not running', {}, true],
+  ['is not running', { wasSeen: true }, false],
+  [undefined, {}, false],
+])('notes that work may wait for a node that exited and %s, given %j: %s', (problem, more, isNoted) => {
+  const exits = exitResults([{ node: 'worker', timeNs: 3e9, reason: 'exit code 1' }]);
+  const health = healthResult([{ node: 'worker', probe: 'process', problem }], 20e9);
+  const lost = { type: 'lost-effect', message: 'no effect', ops: [], detail: { id: 1, effects: 0, ...more } };
+  const lines = checkLines([...exits, health, { checker: 'a', valid: false, anomalies: [lost] }], paint);
+  const note = 'the work may only be waiting: worker exited at 3.000 s and was still down at the end';
+  expect(lines.join().includes(note)).toBe(isNoted);
+});

@@ -6,7 +6,7 @@
 import { quoted } from '../core/escaping/shell-word.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
-import { exitConsequences, type FinalExit } from '../core/verdict/exit-consequences.ts';
+import { exitConsequences, type FinalExit, mayBeWaiting } from '../core/verdict/exit-consequences.ts';
 import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
 import { inReadingOrder, invalidInReadingOrder } from '../core/verdict/leading-anomaly.ts';
 import { isFinding } from '../core/verdict/reason.ts';
@@ -126,9 +126,10 @@ function witnessLines(
     const exits = consequences.get(anomaly)?.map(({ node, atNs }) => `${node} at ${moment(atNs)}`);
     if (exits !== undefined)
       return [line, `        likely a consequence of the exit of ${exits.join(' and ')}`];
+    const head = [line, ...(mayBeWaiting(anomaly) ? waitingLines(consequences) : [])];
     return i === 0
-      ? [line, ...stepLines(anomaly), ...exchangeLines(anomaly), ...servedLines(anomaly)]
-      : [line];
+      ? [...head, ...stepLines(anomaly), ...exchangeLines(anomaly), ...servedLines(anomaly)]
+      : head;
   });
   const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
   // A lower bound stands for anomalies that its one witness already covers.
@@ -137,6 +138,14 @@ function witnessLines(
     : counts.reduce((sum, { count }) => sum + count, 0);
   const left = total - shownCount;
   return left > 0 ? [...lines, `      … and ${grouped(left)} more`] : lines;
+}
+
+function waitingLines(consequences: ReadonlyMap<Anomaly, readonly FinalExit[]>): string[] {
+  const exits = new Set([...consequences.values()].flat());
+  if (exits.size === 0) return [];
+  const named = [...exits].map(({ node, atNs }) => `${node} exited at ${moment(atNs)}`).join(', ');
+  const verb = exits.size === 1 ? 'was' : 'they were';
+  return [`        the work may only be waiting: ${named} and ${verb} still down at the end`];
 }
 
 /** The last requests of the witness, each with its response. */
