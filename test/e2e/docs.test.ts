@@ -12,7 +12,7 @@ import { pretendInstalled } from '../setup/pretended-host.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-pretendInstalled('sh', 'redis-server', 'influxd');
+pretendInstalled('sh', 'redis-server', 'influxd', 'mysqld');
 
 const project = Project.read(ROOT);
 
