@@ -8,6 +8,7 @@ import type { SentMessage } from '../../core/sent-message.ts';
 import type { StackFrame } from '../../core/stack.ts';
 import { isLandmark, type RunSteps, type SourceFrame, type Step } from '../../views/steps.ts';
 import { endingText, processLane, readableAssertions } from '../lamport-diagram.ts';
+import { withMessagesFolded } from '../log-messages.ts';
 import { eventText } from '../plain-text.ts';
 import { siteChooser } from './call-sites.ts';
 import { type FileDescriber, fileDescriber } from './database-files.ts';
@@ -97,13 +98,15 @@ export function stepsOf(input: StepsInput): RunSteps {
   );
   const ready = native.size === 0 ? -1 : actions.findIndex(({ kind }) => kind === 'ready');
   const isRoutine = routineTest({ ...input, nodes }, orders[0] ?? actions.length, ready);
+  const details = logDetails(actions);
   const hits = tracedHits(history, input.faults, messages);
   const notable = notableHits(hits, history, [...witness], (input.untilNs ?? Infinity) / 1e6);
   const drafts = inOrder([...others, ...sent, ...hitSteps(hits, notable, actions)]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
       lane === 'client' && operation !== undefined ? processLane(history.processAt(operation)) : lane;
-    return { ...step, lanes: step.lanes.map(named), ...(isRoutine(step) && { isRoutine: true }) };
+    const isFolded = isRoutine(step) || (step.kind === 'log' && details.has(step.order));
+    return { ...step, lanes: step.lanes.map(named), ...(isFolded && { isRoutine: true }) };
   });
   const isPartOfOperation = ({ operation, atMs }: Draft) => {
     const completion = operation === undefined ? NONE : history.pairOf(operation);
@@ -175,6 +178,13 @@ function routineTest(
     const isWithHarness = lanes.some((lane) => !nodes.includes(lane)) || sender === 'client';
     return (kind === 'message' || kind === 'receipt') && isWithHarness && operation === undefined;
   };
+}
+
+/** The positions of the log lines that only give the details of a message, such as its stack trace. */
+function logDetails(actions: readonly ProgramAction[]): Set<number> {
+  const lines = actions.flatMap((action, order) => (action.kind === 'log' ? { ...action, order } : []));
+  const telling = new Set(withMessagesFolded(lines));
+  return new Set(lines.filter((line) => !telling.has(line)).map(({ order }) => order));
 }
 
 function processSteps(action: ProgramAction, order: number, describeFile: FileDescriber): Draft[] {
