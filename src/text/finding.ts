@@ -6,7 +6,7 @@ import {
   type OmissionReason,
   type Version,
 } from '../views/finding.ts';
-import { timelineLines } from './explain/console.ts';
+import { otherCauseSentences, timelineLines } from './explain/console.ts';
 import { findingTitle } from './finding-title.ts';
 import { grouped, labelled, plural } from './format.ts';
 import { fenced, inert } from './results/markdown-text.ts';
@@ -55,7 +55,7 @@ export function findingMarkdown(finding: Finding): string {
     anomaly !== undefined && `> ${sentence(anomaly)}`,
     ...REPORTER_SECTIONS,
     '## Conclusion',
-    ...[...conclusion, ...advice].map(sentence),
+    ...[...conclusion, ...otherCauseSentences(cause.originalConclusion), ...advice].map(sentence),
     '## Steps',
     sentence(cause.summary),
     fenced(timelineLines(cause).join('\n'), 'text'),

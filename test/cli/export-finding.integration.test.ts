@@ -50,7 +50,12 @@ describe('an exported finding', { timeout: 300_000 }, () => {
     const conclusion = [...stored.conclusion, `<img src=x> ${TOKEN} ${user.dir}/api.cjs`];
     user.write(
       'runs/latest/explanation.json',
-      JSON.stringify({ ...stored, conclusion, reproduce: 'planted' }),
+      JSON.stringify({
+        ...stored,
+        conclusion,
+        originalConclusion: [`Earlier ${TOKEN}`],
+        reproduce: 'planted',
+      }),
     );
     expect(await user.runJson('export latest --finding out')).toMatchObject({
       exitCode: 0,
@@ -70,6 +75,7 @@ describe('an exported finding', { timeout: 300_000 }, () => {
     for (const text of [TOKEN, PASSWORD, user.dir, '<img', 'planted']) expect(all).not.toContain(text);
     for (const text of ['| forgetful | 1.2.3 | npm |', 'POST /add/', 'faultline test shrunk.json'])
       expect(user.read('out/FINDING.md')).toContain(text);
+    expect(user.read('out/FINDING.md')).toMatch(/before shrinking\.\n\nEarlier /);
     expect(user.read('out/FINDING.md')).toMatch(/^# .* without any fault, with forgetful 1\.2\.3\n/);
   });
 

@@ -37,9 +37,11 @@ export function conclusionLines(cause: Explained['cause']): string[] {
 
 /** `original` is the cause of the original run, if shrinking has lost it. */
 export function otherCauseLines(original: readonly string[] | undefined): string[] {
-  return paragraph(
-    original ? ['This cause was recognized only in the run before shrinking.', ...original] : [],
-  );
+  return paragraph(otherCauseSentences(original));
+}
+
+export function otherCauseSentences(original: readonly string[] | undefined): string[] {
+  return original ? ['This cause was recognized only in the run before shrinking.', ...original] : [];
 }
 
 /** A long timeline keeps its witness and then its faults, and fills the remaining rows from its end. */
