@@ -61,7 +61,8 @@ function race({ run, request }: Journey, stale: Update, write: Call, related: Ca
   const lock = brokenLock(run, write, stale.write);
   const stage = stale.write.change === 'replaces' ? 'retained' : 'checked';
   // One overwritten update shows a lost update, but a check may only fail by the sum of all missed writes.
-  const more = stage === 'checked' ? otherMissedWrites(run, stale, write) : [];
+  const [from, until] = [stale.basis.received, appliedAt(stale.write)];
+  const more = stage === 'checked' ? thirdWrites(run, write, stale.write, from, until) : [];
   const cited = more.slice(0, MORE_WRITES_MAX);
   const isPair = lock.length === 0 && more.length === 0;
   const events = [stale.write, stale.basis, write, ...cited, isPair && related].map(
@@ -74,14 +75,14 @@ function race({ run, request }: Journey, stale: Update, write: Call, related: Ca
   };
 }
 
-/** The writes of further requests to the row or key of `write`, between the stale read and its write. */
-function otherMissedWrites(run: Recording, stale: Update, write: Call): Call[] {
+/** The writes of further operations to the row or key of `write`, which took effect in the period. */
+function thirdWrites(run: Recording, write: Call, rival: Call, from: number, until: number): Call[] {
   return run.calls.filter(
     (call) =>
-      appliedAt(call) > stale.basis.received &&
-      appliedAt(call) < appliedAt(stale.write) &&
-      call.operation !== stale.write.operation &&
+      appliedAt(call) > from &&
+      appliedAt(call) < until &&
       call.operation !== write.operation &&
+      call.operation !== rival.operation &&
       isSameItem(call, write),
   );
 }
@@ -131,14 +132,7 @@ function isStale(run: Recording, rival: Update, write: Call, own: Update | undef
 /** A third write between the two reads makes their results differ, even if one read is stale. */
 function hasThirdWrite(run: Recording, one: Update, other: Update): boolean {
   const [from, until] = [one.basis.answered, other.basis.answered].sort((a, b) => a - b);
-  return run.calls.some(
-    (call) =>
-      appliedAt(call) > from! &&
-      appliedAt(call) < until! &&
-      call.operation !== one.write.operation &&
-      call.operation !== other.write.operation &&
-      isSameItem(call, one.write),
-  );
+  return thirdWrites(run, one.write, other.write, from!, until!).length > 0;
 }
 
 /** Unlike `isSameData`, this function does not assume that a statement without a known row affects all. */
