@@ -16,7 +16,7 @@ const ENTRIES = [
   /^targets\/[^/]+\/bugs\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /\.test\.ts$/,
   /^tools\/bench\/[^/]+\.ts$/,
-  /^tools\/(docs|mutation|plans)\/main\.ts$/,
+  /^tools\/(docs|mutation|performance|plans)\/main\.ts$/,
   /^examples\/((npm|servers)\/)?[^/]+\/[^/]+\.ts$/,
   /^test\/fuzz\/main\.ts$/,
   /^(checkers\/.*|src\/protocols)\/testing\/[^/]+\.fuzz\.ts$/,

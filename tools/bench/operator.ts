@@ -49,7 +49,14 @@ async function upgrade(): Promise<Row> {
   isOver = true;
   await kube.advance(2 * DEADLINE_MS);
   const failed = begun - tookMs.filter((ms) => ms <= DEADLINE_MS).length;
-  const figures = { seconds, writes: begun, failed, medianMs: median(tookMs), maxMs: Math.max(...tookMs) };
+  const figures = {
+    seconds,
+    writes: begun,
+    failed,
+    okRatio: 1 - failed / begun,
+    medianMs: median(tookMs),
+    maxMs: Math.max(...tookMs),
+  };
   return {
     what: `simulated: five members upgraded under load, ${POD_START_MS / 1000} s to start a pod`,
     figures,

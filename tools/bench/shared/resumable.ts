@@ -4,7 +4,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { median, type Row } from '../main.ts';
 
-const CACHE = fileURLToPath(new URL('../../../../.cache', import.meta.url));
+const CACHE = process.env.BENCH_RESULTS ?? fileURLToPath(new URL('../../../../.cache', import.meta.url));
 
 /** The stored result of this name; delete its file to measure it again. */
 export async function cached<T>(name: string, measure: () => Promise<T>): Promise<T> {
