@@ -9,7 +9,6 @@ import type { KnownFailure } from './fix/variant-runner.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 
 export { measureBaseline } from './fix/baseline.ts';
-export { readKnownFailure } from './fix/known-failure.ts';
 export type { KnownFailure } from './fix/variant-runner.ts';
 
 interface FixRequest {
@@ -26,7 +25,7 @@ export interface FixCheck extends VariantSearch {
  * Runs a simulated failure exactly, and then its variants, in this process; it stops at the first invalid
  * run. It takes a few CPU seconds, and is deterministic. An aborted `context.signal` makes it inconclusive.
  *
- * `known` is a shrunk run, as `readKnownFailure` returns it, or `{ scenario, failure }`, whose variants are
+ * `known` is a shrunk run, as `readShrunk` returns it, or `{ scenario, failure }`, whose variants are
  * other seeds. The status can be `fixed` only if it has a `baseline`: call `measureBaseline` while the code
  * still fails, and store the result with the failure. Throws `BadInputError` if the scenario cannot run.
  */

@@ -9,11 +9,6 @@ export interface Verification {
   readonly difference?: string;
 }
 
-/** Whether the deployment keeps a trace at all. */
-export function isDeterministic(outcome: RunOutcome): boolean {
-  return outcome.trace !== undefined;
-}
-
 /** Compares a run that was made with `recordTrace` to a second one of the same request. */
 export async function verify(first: RunOutcome, request: RunRequest): Promise<Verification> {
   const { scenario, catalog, plan, signal } = request;

@@ -5,7 +5,7 @@
  * and a moment precedes its invocations and the next moment. An indeterminate transaction precedes nothing.
  */
 import { Interner, NONE, TYPE } from '../../../src/index.ts';
-import type { EdgeList, GraphBuilder } from './dependency-graph.ts';
+import type { GraphBuilder } from './dependency-graph.ts';
 import { EDGE } from './edge-types.ts';
 import type { TxnTable } from './txn-table.ts';
 
@@ -113,20 +113,5 @@ export class OrderEdges {
       for (let row = moments[moment]!; row < moments[moment + 1]!; row++) graph.edge(row, EDGE.free);
       if (moment < moments.length - 2) graph.edge(this.#firstMoment + moment + 1, EDGE.free);
     }
-  }
-}
-
-/** The same for a graph whose edges come in any order. */
-export function addOrders(edges: EdgeList, orders: Orders, firstMoment: number): void {
-  const { after, moments, nextOfProcess } = orders;
-  for (let row = 0; row < after.length; row++) {
-    if (nextOfProcess[row] !== NONE) edges.add(row, nextOfProcess[row]!, EDGE.process);
-    if (after[row] !== NONE) edges.add(row, firstMoment + after[row]!, EDGE.realtime);
-  }
-  for (let moment = 0; moment < moments.length - 1; moment++) {
-    for (let row = moments[moment]!; row < moments[moment + 1]!; row++) {
-      edges.add(firstMoment + moment, row, EDGE.free);
-    }
-    if (moment < moments.length - 2) edges.add(firstMoment + moment, firstMoment + moment + 1, EDGE.free);
   }
 }

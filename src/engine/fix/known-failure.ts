@@ -1,19 +1,12 @@
-/** Reads a known failure from the file of a shrunk run, or from a run directory. */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
+/** Reads a known failure from the file of a shrunk run. */
 import type { Reproduction } from '../../core/reproduction.ts';
-import { isShrunk, type Scenario } from '../../core/scenario.ts';
-import { isReproductionFile, readReproduction } from '../../store/reproduction-file.ts';
-import { FILES } from '../../store/run-directory.ts';
+import type { Scenario } from '../../core/scenario.ts';
+import { readReproduction } from '../../store/reproduction-file.ts';
 import { authorizeModules } from '../../store/scenario-modules.ts';
-import { readRun } from '../../store/stored-run.ts';
 import type { Observer } from '../context.ts';
-import { failureOf } from '../shrink.ts';
-import { planOfStored } from '../stored-run.ts';
-import type { KnownFailure } from './variant-runner.ts';
 
 export interface KnownFailureSource {
-  /** A `.json` file, or the directory of an invalid run, whose shrunk run is used if it has one. */
+  /** The path of the file. */
   readonly source: string;
   /** The files of `--module`. */
   readonly given?: readonly string[];
@@ -21,20 +14,7 @@ export interface KnownFailureSource {
   readonly note?: Observer['note'];
 }
 
-/** Throws `BadInputError` if it is damaged, or names a module outside the current project. */
-export function readKnownFailure(request: KnownFailureSource): KnownFailure {
-  const { source } = request;
-  const file = isReproductionFile(source) ? source : path.join(source, FILES.shrunk);
-  if (file === source || existsSync(file)) return readShrunk({ ...request, source: file });
-  const stored = readRun(source);
-  const scenario = authorized(stored.scenario, request);
-  // The run of a shrunk file cannot be generated from its seed.
-  const plan = isShrunk(scenario) ? planOfStored(stored) : undefined;
-  const { diskModel } = stored.result ?? {};
-  return { scenario, failure: failureOf(stored), ...(plan && { plan }), ...(diskModel && { diskModel }) };
-}
-
-/** Likewise, for a file. */
+/** Throws `BadInputError` if the file is damaged, or names a module outside the current project. */
 export function readShrunk(request: KnownFailureSource): Reproduction {
   const shrunk = readReproduction(request.source);
   return { ...shrunk, scenario: { ...authorized(shrunk.scenario, request), file: request.source } };

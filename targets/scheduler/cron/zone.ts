@@ -105,8 +105,3 @@ export function transitionsAround(
   const next = transitions.findIndex((transition) => transition.atS > atS && transition.atS <= atS + YEAR_S);
   return next < 1 ? null : [transitions[next - 1]!, transitions[next]!];
 }
-
-/** The UTC offset in seconds, positive east of Greenwich. */
-export function offsetAt(zone: Zone, atS: number): number {
-  return transitionsAround(zone, atS)?.[0].afterS ?? zone.standardS;
-}
