@@ -10,6 +10,7 @@ import {
   type CheckerPlugin,
   type CheckResult,
   CLIENT_LOG,
+  clipped,
   isViolation,
   type LogLine,
   type MalformedAssertion,
@@ -142,7 +143,7 @@ function anomalyOf({ kind, message, details, location, line }: Reported<Assertio
 function serialized(details: unknown): string {
   try {
     const text = JSON.stringify(details);
-    return text.length <= DETAILS_CHARS_MAX ? text : `${text.slice(0, DETAILS_CHARS_MAX)}…`;
+    return clipped(text, DETAILS_CHARS_MAX);
   } catch {
     return 'nested too deeply to print';
   }

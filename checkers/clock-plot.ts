@@ -15,6 +15,7 @@ import {
   configurable,
   type Examined,
   type History,
+  isRecord,
   NONE,
   TRAITS,
   TYPE,
@@ -128,9 +129,7 @@ function offsetsIn(value: unknown): Record<string, unknown> {
 }
 
 function recordOf(value: unknown): Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Record<string, unknown>)
-    : {};
+  return isRecord(value) ? (value as Record<string, unknown>) : {};
 }
 
 function thinned(points: readonly Point[]): Pick<Point, 'timeMs' | 'offsetMs'>[] {

@@ -22,6 +22,7 @@ import {
   type History,
   isFaultOfKind,
   NONE,
+  NS_PER_MS,
   type Plot,
   TRAITS,
   withExamined,
@@ -57,7 +58,6 @@ const SHED_MIN = 100;
 /** Faults that delay or drop messages. */
 const HOLDING_UP: readonly FaultKind[] = ['pause', 'partition', 'packet'];
 const OPS_SHOWN_MAX = 8;
-const NS_PER_MS = 1e6;
 /** Margin by which the highest priority's rejection rate may exceed the lowest priority's by chance. */
 const CHANCE_RATIO = 0.1;
 

@@ -12,12 +12,12 @@ import {
   type Nemesis,
   type NemesisOptions,
   type NodeId,
+  NS_PER_MS,
   nextOp,
   selectorsFrom,
 } from '../src/index.ts';
 
 const PAIR = { begin: 'start-rollout', end: 'finish-rollout', kind: 'rollout' } as const;
-const NS_PER_MS = 1e6;
 const POLL_NS = 50 * NS_PER_MS;
 const SELECTORS: Readonly<Record<string, string>> = {
   one: 'one random Deployment or StatefulSet',

@@ -232,6 +232,7 @@ export {
   seedBits,
   TimeKeyedRandom,
 } from './core/random.ts';
+export { isRecord } from './core/record.ts';
 export {
   type CreateValue,
   type ListValue,
@@ -290,7 +291,7 @@ export {
   TEST_COMMANDS,
   type TestCommand,
 } from './core/test-command.ts';
-export { NS_PER_MS, seconds, type Time } from './core/time.ts';
+export { MS_PER_S, NS_PER_MS, NS_PER_S, NS_PER_US, seconds, type Time } from './core/time.ts';
 export {
   type AnomalyCount,
   anomalyCount,
@@ -345,6 +346,7 @@ export {
   type WitnessExchange,
 } from './core/verdict/verdict.ts';
 export { isLivenessOnly, LIVENESS_ONLY } from './core/verdict/warnings.ts';
+export { clipped, clippedToFit, counted, listed } from './core/wording.ts';
 export {
   defineWorkload,
   KEY_DISTRIBUTIONS,

@@ -17,6 +17,7 @@ import {
   type GeneratorEvent,
   type Invocation,
   type Key,
+  NS_PER_MS,
   nextOpThen,
   type Op,
   type Random,
@@ -32,7 +33,6 @@ const EFFECTS_MAX = 3;
 /** The fractions of holders that pause for up to half of their lease, and for longer than their lease. */
 const PAUSE_RATIO = 0.3;
 const OVERSTAY_RATIO = 0.05;
-const NS_PER_MS = 1e6;
 
 /** A process's view of the lock that it holds. */
 interface Hold {

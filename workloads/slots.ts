@@ -12,6 +12,7 @@ import {
   firstKeys,
   type Generator,
   type GeneratorEvent,
+  NS_PER_MS,
   nextOpThen,
   type Workload,
 } from '../src/index.ts';
@@ -22,7 +23,6 @@ const LEASE_MS = 1000;
 const KEYS = 2;
 const WORK_MS = 200;
 const ABANDON_RATIO = 0.1;
-const NS_PER_MS = 1e6;
 
 interface Held {
   readonly key: number;

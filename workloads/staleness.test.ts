@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Completion, Invocation, Key } from '../src/index.ts';
+import { type Completion, type Invocation, type Key, NS_PER_MS } from '../src/index.ts';
 import staleness from './staleness.ts';
 import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
-const NS_PER_MS = 1e6;
 const GAP_NS = 5 * NS_PER_MS;
 
 /** Registers that return values from some time ago. */

@@ -16,6 +16,7 @@ import {
   type Generator,
   type GeneratorEvent,
   type Invocation,
+  NS_PER_S,
   nextOp,
   nextOpThen,
   numbersAt,
@@ -44,7 +45,6 @@ const RECOVERY_S = 10;
 const CONVERGENCE_S = 5;
 /** The delay of the final watches after a failure or an empty result. */
 const RETRY_GAP_NS = 5e8;
-const NS_PER_S = 1e9;
 
 /** What a process watches. */
 interface Watcher {

@@ -167,7 +167,7 @@ function stepsOf({ history, index, isLow }: WrongRead, { certain, needed, possib
 /** `operations 0 (5) and 4 (2)`. */
 function named(adds: readonly Add[]): string {
   const names = adds.slice(0, NAMED_MAX).map(({ index, change }) => `${index} (${change})`);
-  if (adds.length > NAMED_MAX) names.push(`${counted(adds.length - NAMED_MAX, 'other')}`);
+  if (adds.length > NAMED_MAX) names.push(counted(adds.length - NAMED_MAX, 'other'));
   return `${adds.length === 1 ? 'operation' : 'operations'} ${listed(names)}`;
 }
 

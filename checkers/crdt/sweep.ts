@@ -1,5 +1,5 @@
 /** Makes one pass over a history, notifying each object of its operations in event order. */
-import { type CheckContext, type History, type Key, TYPE } from '../../src/index.ts';
+import { type CheckContext, type History, type Key, NS_PER_MS, TYPE } from '../../src/index.ts';
 import type { Settling } from '../lib/facts.ts';
 import { type Findings, malformed } from '../lib/findings.ts';
 import { type Healing, healingOf } from '../lib/healing.ts';
@@ -13,8 +13,6 @@ import { RegisterChecker } from './register-checker.ts';
 import { SeenValues } from './seen-values.ts';
 import { SetChecker } from './set-checker.ts';
 import { type CrdtType, UPDATE_FS } from './types.ts';
-
-const NS_PER_MS = 1e6;
 
 /** An object, with the state of its type-independent checks. */
 export interface CheckedObject {

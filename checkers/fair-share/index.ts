@@ -18,6 +18,7 @@ import {
   type Examined,
   type FaultRecord,
   type History,
+  NS_PER_MS,
   type Plot,
   TRAITS,
 } from '../../src/index.ts';
@@ -30,7 +31,6 @@ import { isMalformed, type Sample, type Share, samplesOf } from './samples.ts';
 
 const NAME = 'fair-share';
 const BOUND_MS = 5000;
-const NS_PER_MS = 1e6;
 /** The state between samples further apart than this is unknown. */
 const GAP_MS = 1000;
 const WINDOW_MS = 1000;

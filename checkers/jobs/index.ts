@@ -18,6 +18,7 @@ import {
   type Examined,
   type History,
   NONE,
+  NS_PER_MS,
   TRAITS,
   withExamined,
 } from '../../src/index.ts';
@@ -52,7 +53,6 @@ const ANOMALY_TRAITS: AnomalyTable = {
 };
 
 const BOUND_MS = 10_000;
-const NS_PER_MS = 1e6;
 /** A later ledger may refute these anomalies. */
 const CURABLE: readonly string[] = ['lost-job', 'unfinished-job'];
 

@@ -1,4 +1,5 @@
 /** The scheduler's record of its jobs and leases, as returned by the `ledger` operation. */
+import { isRecord } from '../../src/index.ts';
 
 /** A job's assignment to a worker. All numbers come from one sequence, so they give the order of events. */
 export interface LeaseRow {
@@ -46,32 +47,28 @@ export function latestOf({ leases }: Ledger): number {
 
 /** Undefined if the value is not a ledger. */
 export function ledgerOf(value: unknown): Ledger | undefined {
-  if (!hasFields(value)) return undefined;
+  if (!isRecord(value)) return undefined;
   const { jobs, leases, charged } = value;
   const fits =
     Array.isArray(jobs) &&
     jobs.every(isJob) &&
     Array.isArray(leases) &&
     leases.every(isLease) &&
-    hasFields(charged) &&
-    Object.values(charged).every((each) => hasFields(each) && areNumbers(each, ['cpuMs', 'memoryMs']));
+    isRecord(charged) &&
+    Object.values(charged).every((each) => isRecord(each) && areNumbers(each, ['cpuMs', 'memoryMs']));
   return fits ? (value as unknown as Ledger) : undefined;
 }
 
 function isJob(value: unknown): boolean {
-  return hasFields(value) && areTexts(value, ['id', 'state']) && areNumbers(value, ['number']);
+  return isRecord(value) && areTexts(value, ['id', 'state']) && areNumbers(value, ['number']);
 }
 
 function isLease(value: unknown): boolean {
-  if (!hasFields(value) || !areTexts(value, ['job', 'tenant'])) return false;
+  if (!isRecord(value) || !areTexts(value, ['job', 'tenant'])) return false;
   const { until, ending } = value;
   const isOpen = until === null && ending === null;
   const isEnded = typeof until === 'number' && typeof ending === 'string';
   return (isOpen || isEnded) && areNumbers(value, ['node', 'token', 'cpu', 'memory', 'ranMs']);
-}
-
-export function hasFields(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export function areTexts(value: Readonly<Record<string, unknown>>, names: readonly string[]): boolean {

@@ -1,10 +1,10 @@
 /** Client requests to a scheduler, by job, tenant and worker. */
 
-import { type History, NONE } from '../../src/index.ts';
+import { type History, isRecord, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
 import type { Response } from '../lib/malformed-responses.ts';
-import { areNumbers, areTexts, hasFields, type Ledger, latestOf, ledgerOf } from './ledger.ts';
+import { areNumbers, areTexts, type Ledger, latestOf, ledgerOf } from './ledger.ts';
 
 /** A job as it was submitted. */
 export interface JobSpec {
@@ -121,7 +121,7 @@ function count(attempts: Attempts, { history, index, outcome }: Attempt): void {
 
 function isJobSpec(value: unknown): value is JobSpec {
   return (
-    hasFields(value) &&
+    isRecord(value) &&
     areTexts(value, ['id', 'tenant']) &&
     areNumbers(value, ['cpu', 'memory', 'priority', 'attempts', 'failing']) &&
     Array.isArray(value.after) &&
@@ -130,7 +130,7 @@ function isJobSpec(value: unknown): value is JobSpec {
 }
 
 function isQuota(value: unknown): value is Quota {
-  return hasFields(value) && areTexts(value, ['name']) && areNumbers(value, ['cpu', 'memory', 'slots']);
+  return isRecord(value) && areTexts(value, ['name']) && areNumbers(value, ['cpu', 'memory', 'slots']);
 }
 
 export function isMalformed({ f, value }: Response): boolean {

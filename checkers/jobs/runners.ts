@@ -3,10 +3,10 @@
  * action. Once a newer lease of a job has acted, no older one may, however long its worker was paused or
  * partitioned.
  */
-import type { Anomaly, LogLine } from '../../src/index.ts';
+import { type Anomaly, isRecord, type LogLine } from '../../src/index.ts';
 import type { Findings } from '../lib/findings.ts';
 import { msOf } from '../lib/wording.ts';
-import { areNumbers, areTexts, hasFields } from './ledger.ts';
+import { areNumbers, areTexts } from './ledger.ts';
 
 interface Act {
   readonly job: string;
@@ -23,7 +23,7 @@ export function actOf(text: string): Act | undefined {
   } catch {
     return undefined;
   }
-  const isAct = hasFields(fields) && areTexts(fields, ['job']) && areNumbers(fields, ['token']);
+  const isAct = isRecord(fields) && areTexts(fields, ['job']) && areNumbers(fields, ['token']);
   return isAct ? (fields as unknown as Act) : undefined;
 }
 

@@ -1,8 +1,6 @@
 /** How messages name an operation, so that it can be found in the history. */
-import type { History, Key } from '../../src/index.ts';
+import { type History, type Key, NS_PER_MS } from '../../src/index.ts';
 import { clockFor } from './wording.ts';
-
-const NS_PER_MS = 1e6;
 
 /** `process 3's read on n2 (op 12)` */
 export function describeOp(history: History, index: number): string {

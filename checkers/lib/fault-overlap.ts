@@ -1,8 +1,6 @@
 /** Whether an operation overlapped a fault. */
-import { type FaultRecord, type History, NONE } from '../../src/index.ts';
+import { type FaultRecord, type History, NONE, NS_PER_MS } from '../../src/index.ts';
 import type { ClientOp } from './client-ops.ts';
-
-const NS_PER_MS = 1e6;
 
 export interface Span {
   readonly fromMs: number;

@@ -3,9 +3,7 @@
  * faults, so replicas are never required to converge. Agreement after the last nemesis operation still
  * counts.
  */
-import { type CheckContext, type History, lastHealMs, NEMESIS_PROCESS } from '../../src/index.ts';
-
-const NS_PER_MS = 1e6;
+import { type CheckContext, type History, lastHealMs, NEMESIS_PROCESS, NS_PER_MS } from '../../src/index.ts';
 
 export interface Healing {
   /** No fault was active after this time; infinity if there is no such time or it is unknown. */

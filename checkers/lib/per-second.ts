@@ -1,9 +1,7 @@
 /** Sums amounts in equal time buckets, as rates for a plot. */
-import type { History, PlotLine } from '../../src/index.ts';
+import { type History, NS_PER_MS, NS_PER_S, type PlotLine } from '../../src/index.ts';
 
 const STEPS_MAX = 120;
-const NS_PER_S = 1e9;
-const NS_PER_MS = 1e6;
 /** Minimum bucket length; rates over a few milliseconds are noise. */
 const STEP_NS_MIN = 0.25 * NS_PER_S;
 

@@ -1,17 +1,7 @@
 /** Formats numbers, times and lists consistently for all checkers. */
+import { counted, listed, NS_PER_S } from '../../src/index.ts';
 
-const NS_PER_S = 1e9;
-
-/** `1 key`, `41 keys`. */
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count} ${count === 1 ? noun : plural}`;
-}
-
-/** `a, b and c`. */
-export function listed(items: readonly string[]): string {
-  if (items.length < 2) return items.join('');
-  return `${items.slice(0, -1).join(', ')} and ${items[items.length - 1]}`;
-}
+export { counted, listed };
 
 const NAMED_MAX = 4;
 

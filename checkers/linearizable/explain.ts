@@ -258,7 +258,7 @@ class Explainer {
     const before = this.#witness.since === undefined ? '' : ', whatever the initial state';
     if (calls.length === 1) return `${this.#claim()}, which no order of the operations explains${before}`;
     const left = calls.length - 1 - others.length;
-    const more = left > 0 ? [`${counted(left, 'earlier operation')}`] : [];
+    const more = left > 0 ? [counted(left, 'earlier operation')] : [];
     const names = others.map((call) => this.#whose(call));
     const distinct = names.map((name, i) =>
       names.indexOf(name) === names.lastIndexOf(name) ? name : `${name} at ${this.#ended(others[i]!)}`,

@@ -4,7 +4,7 @@
  * suggestion.
  */
 
-import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
+import { type CheckerOptions, type History, type HistoryTraits, isRecord } from '../../src/index.ts';
 import crdt from '../crdt/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { hasDecisiveTotals, isIncrement } from '../lib/increments.ts';
@@ -124,19 +124,15 @@ function looked(history: History) {
     const value = history.valueAt(i);
     const type = history.typeAt(i);
     if (f === 'read' && type === 'ok' && Array.isArray(value)) seen.readsLists = true;
-    if (f === 'read' && type === 'invoke' && isMap(value))
+    if (f === 'read' && type === 'invoke' && isRecord(value))
       seen.readsByRecord ||= Object.values(value as object).some((each) => each !== null);
     if (f === 'read' && type === 'invoke' && value !== null) seen.readsByKey = true;
     if (f === 'write' && type === 'invoke' && !Array.isArray(value)) seen.writesOthers = true;
     // The completion of a write may hold a receipt, such as a revision.
-    if (f === 'write' && type === 'invoke') seen[isMap(value) ? 'writesMaps' : 'writesNonMaps'] = true;
-    if (f === 'acquire' && type === 'ok' && (typeof value === 'number' || isMap(value)))
+    if (f === 'write' && type === 'invoke') seen[isRecord(value) ? 'writesMaps' : 'writesNonMaps'] = true;
+    if (f === 'acquire' && type === 'ok' && (typeof value === 'number' || isRecord(value)))
       seen.hasTokens = true;
     if (type === 'fail' && history.errorAt(i) === 'precondition-failed') seen.hasRejections = true;
   }
   return seen;
-}
-
-function isMap(value: unknown): boolean {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -24,6 +24,7 @@ import {
   type Examined,
   type History,
   lastHealMs,
+  NS_PER_MS,
   withExamined,
 } from '../../src/index.ts';
 import { formatValue, unknownResult, validResult } from '../lib/findings.ts';
@@ -66,7 +67,6 @@ const ANOMALIES: Readonly<Record<string, string>> = {
 };
 
 const NAME = 'log';
-const NS_PER_MS = 1e6;
 const ALLOWED: readonly string[] = ['int-send-skip'];
 const ALLOW_NOTHING = 'none';
 

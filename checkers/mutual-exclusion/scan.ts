@@ -1,6 +1,6 @@
 /** Scans a history event by event, updating the hold and token trackers. */
 
-import { type History, TYPE } from '../../src/index.ts';
+import { type History, isRecord, TYPE } from '../../src/index.ts';
 import { sameValue } from '../lib/canonical.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
 import type { Response } from '../lib/malformed-responses.ts';
@@ -73,10 +73,6 @@ export function givesTokens(history: History): boolean {
 /** Extracts fencing tokens from operation values. */
 function numberOf(value: unknown): number | null {
   return typeof value === 'number' && Number.isFinite(value) ? value : null;
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** The token that an acquire returned, or null. Returns an error message for a malformed value. */

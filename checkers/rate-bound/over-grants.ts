@@ -11,7 +11,7 @@
  * The shortest interval ending at the first such y is reported. The search then resumes after it, so an
  * excess is reported once and not for every later request. O(n log n).
  */
-import type { History } from '../../src/index.ts';
+import { type History, NS_PER_S } from '../../src/index.ts';
 import { type Limiter, roundingAllowance } from './bound.ts';
 import { MaxTree } from './max-tree.ts';
 
@@ -24,8 +24,6 @@ export interface OverGrant {
   readonly fromNs: number;
   readonly toNs: number;
 }
-
-const NS_PER_S = 1e9;
 
 export function overGrants(history: History, limiter: Limiter): OverGrant[] {
   return new Scan(history, limiter).run();

@@ -1,9 +1,8 @@
 /** Plots grants against the limit over time, for the most requested limiter. */
-import { type History, NONE, type Plot } from '../../src/index.ts';
+import { type History, MS_PER_S, NONE, type Plot } from '../../src/index.ts';
 import { PerSecond } from '../lib/per-second.ts';
 import type { Bound, Limiter } from './bound.ts';
 
-const MS_PER_S = 1000;
 const QUOTA_MS = 60_000;
 
 export function plotOf(history: History, all: readonly Limiter[]): Plot {

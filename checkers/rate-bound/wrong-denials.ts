@@ -10,7 +10,7 @@
  *
  * Requests are processed in completion order, adding those invoked by then. O(n log n).
  */
-import { type History, NONE } from '../../src/index.ts';
+import { type History, NONE, NS_PER_S } from '../../src/index.ts';
 import { type Limiter, roundingAllowance } from './bound.ts';
 import { MaxTree } from './max-tree.ts';
 
@@ -19,8 +19,6 @@ export interface WrongDenial {
   readonly request: number;
   readonly left: number;
 }
-
-const NS_PER_S = 1e9;
 
 /** `all`: check every request, not only those marked exact. */
 export function wrongDenials(history: History, limiter: Limiter, all: boolean): WrongDenial[] {

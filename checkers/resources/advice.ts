@@ -2,7 +2,7 @@
  * Advises a weaker promise. A promise can accept an anomaly that has another cause: a write that a crash
  * lost can look like one that a concurrent update overwrote. So the advice names the faults in question.
  */
-import type { FaultRecord, History, WeakerPromise } from '../../src/index.ts';
+import { type FaultRecord, type History, NS_PER_MS, type WeakerPromise } from '../../src/index.ts';
 import { describeOp } from '../lib/describe-op.ts';
 import { abridged } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
@@ -14,8 +14,6 @@ const CONDITIONS: Readonly<Record<WeakerPromise, string>> = {
   'stale-reads': 'reads and lists may lag behind writes',
   'reused-ids': 'a new record may get the id of a deleted one',
 };
-
-const NS_PER_MS = 1e6;
 
 export function acceptLine(promises: readonly WeakerPromise[]): string {
   return `accept: [${promises.join(', ')}]`;

@@ -1,6 +1,14 @@
 /** Puts an anomaly into sentences: the record, the field, and who wrote or saw what and when. */
 
-import type { Anomaly, FaultRecord, History, ReadFields, WeakerPromise } from '../../src/index.ts';
+import {
+  type Anomaly,
+  clipped,
+  type FaultRecord,
+  type History,
+  NS_PER_MS,
+  type ReadFields,
+  type WeakerPromise,
+} from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
 import { abridged, clockFor, counted, fitting } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
@@ -93,13 +101,12 @@ const SENTENCES = {
 } as const;
 
 const VALUE_CHARS_MAX = 40;
-const NS_PER_MS = 1e6;
 const LEGEND = '(#N is the value that carries the number N of its write)';
 
 /** `#7` for a mark, or else the JSON text that was read. */
 export function markText(value: number | string): string {
   if (typeof value === 'number') return `#${value}`;
-  return value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}…` : value;
+  return clipped(value, VALUE_CHARS_MAX);
 }
 
 export function explain(

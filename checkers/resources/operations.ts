@@ -1,5 +1,13 @@
 /** Reads the operations of a history by resource, and rejects values that do not have the expected form. */
-import type { CreateValue, History, Key, ListValue, ReadFields, UpdateValue } from '../../src/index.ts';
+import {
+  type CreateValue,
+  type History,
+  isRecord,
+  type Key,
+  type ListValue,
+  type ReadFields,
+  type UpdateValue,
+} from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
 import { NEVER } from '../linearizable/index.ts';
@@ -127,19 +135,15 @@ export function operationsByResource(history: History): Map<string, Operations> 
   return inputError ?? resources;
 }
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function isFields(value: unknown): boolean {
-  if (!isObject(value)) return false;
+  if (!isRecord(value)) return false;
   for (const field in value)
     if (typeof value[field] !== 'number' && typeof value[field] !== 'string') return false;
   return true;
 }
 
 export function requestDefect(f: string, key: Key | undefined, value: unknown): string | null {
-  if (!isObject(value) || typeof value.resource !== 'string')
+  if (!isRecord(value) || typeof value.resource !== 'string')
     return `has the value ${formatValue(value)}, which names no resource`;
   if (f !== 'list' && key === undefined) return 'has no key, which is the number of its record';
   const isWrite = f === 'create' || f === 'update';
@@ -147,7 +151,7 @@ export function requestDefect(f: string, key: Key | undefined, value: unknown): 
 }
 
 export function responseDefect(f: string, value: unknown): string | null {
-  if (!FUNCTIONS.includes(f) || (isObject(value) && isResponse(f, value))) return null;
+  if (!FUNCTIONS.includes(f) || (isRecord(value) && isResponse(f, value))) return null;
   const expected = f === 'list' ? '{records: [{id, fields}]}' : f === 'delete' ? '{id}' : '{id, fields}';
   return `returned ${formatValue(value)}, which is not ${expected} with a string as the id`;
 }
@@ -159,5 +163,5 @@ function isResponse(f: string, { id, fields, records, ifMatch }: Readonly<Record
     );
   if (typeof id !== 'string') return false;
   if (f === 'read') return fields === null || isFields(fields);
-  return ifMatch === undefined || (isObject(ifMatch) && isFields(ifMatch.fields));
+  return ifMatch === undefined || (isRecord(ifMatch) && isFields(ifMatch.fields));
 }

@@ -18,6 +18,8 @@ import {
   type Examined,
   type History,
   isFaultOfKind,
+  NS_PER_MS,
+  NS_PER_S,
   TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
@@ -42,7 +44,6 @@ const ANOMALY_TRAITS: AnomalyTable = {
 const BOUND_S = 10;
 /** Maximum offset of a correct clock. */
 const EARLY_S = 2;
-const NS_PER_S = 1e9;
 
 /** Options of `schedules`. */
 export interface SchedulesOptions {
@@ -193,7 +194,6 @@ function checkRuns(
 }
 
 /** Finds when so many clocks may have been skewed that no node could know the time. */
-const NS_PER_MS = 1e6;
 
 /** `fromNs`: the first time at which at least half of the nodes had clock faults at once. */
 function wrongClocks(faults: CheckContext['faults'], nodeCount: number): { readonly fromNs: number } {

@@ -23,6 +23,7 @@ import {
   type Examined,
   type History,
   type Key,
+  NS_PER_MS,
   TRAITS,
 } from '../../src/index.ts';
 import type { Settling } from '../lib/facts.ts';
@@ -46,7 +47,6 @@ const ANOMALY_TRAITS: AnomalyTable = {
 };
 
 const CONVERGENCE_MS = 10_000;
-const NS_PER_MS = 1e6;
 
 /** Options of `siblings`. */
 export interface SiblingsOptions {

@@ -18,6 +18,7 @@ import {
   type Examined,
   type History,
   NONE,
+  NS_PER_MS,
   TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -36,8 +37,6 @@ const ANOMALY_TRAITS: AnomalyTable = {
   'too-many-versions': TRAITS.inconsistent,
   'unwritten-value': TRAITS.inconsistent,
 };
-
-const NS_PER_MS = 1e6;
 
 /** Options of `staleness`. */
 export interface StalenessOptions {

@@ -17,6 +17,7 @@ import {
   configurable,
   type Examined,
   type History,
+  NS_PER_MS,
   TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
@@ -48,7 +49,6 @@ const ANOMALY_TRAITS: AnomalyTable = {
 };
 
 const CONVERGENCE_MS = 10_000;
-const NS_PER_MS = 1e6;
 
 /** Options of `watch`. */
 export interface WatchOptions {

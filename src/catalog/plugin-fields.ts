@@ -5,6 +5,7 @@
 import { inspect } from 'node:util';
 import * as v from 'valibot';
 import { nearest } from '../core/nearest.ts';
+import { isRecord } from '../core/record.ts';
 import { strictFields } from '../core/schema.ts';
 
 const warned = new Set<string>();
@@ -41,11 +42,7 @@ export function pluginFields(
   };
   const plain = v.pipe(v.unknown(), v.transform(withoutOwnFields), strictFields(entries));
   const instance = v.object(entries);
-  return v.lazy((value) =>
-    typeof value === 'object' && value !== null && !Array.isArray(value) && !isPlainObject(value)
-      ? instance
-      : plain,
-  );
+  return v.lazy((value) => (isRecord(value) && !isPlainObject(value) ? instance : plain));
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What the clients of one run share: drivers, the values that `setUp` saved, and what was acknowledged. */
 import type { AsyncClient } from '../core/client.ts';
+import { clipped } from '../core/wording.ts';
 import type { ClientDescription } from '../target/client-description.ts';
 import type { ClientSession, Misfit, SessionOptions } from '../target/described-client.ts';
 import type { ServerAddress, ServerNode } from '../target/server-target.ts';
@@ -115,7 +116,7 @@ export class Session implements ClientSession {
   /** The text on one line, shortened and without credentials. */
   shown(text: string): string {
     const line = this.#secrets.mask(text).replace(/\s+/g, ' ').trim();
-    return line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;
+    return clipped(line, SHOWN_CHARS_MAX);
   }
 
   /** The exchange without the content of records that the run did not create. */

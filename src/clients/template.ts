@@ -3,6 +3,7 @@
  * Other braces, and a shell's `${name}`, are ordinary text.
  */
 import { BadInputError } from '../core/errors.ts';
+import { isRecord } from '../core/record.ts';
 import { ExactNumber, jsonText, parseExactly } from './exact-number.ts';
 
 /** The value of a placeholder, or undefined if it has none. */
@@ -87,9 +88,7 @@ export function fillData(data: unknown, variables: Variables): unknown {
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return (
-    typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactNumber)
-  );
+  return isRecord(value) && !(value instanceof ExactNumber);
 }
 
 export interface Occurrence extends Placeholder {

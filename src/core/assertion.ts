@@ -3,6 +3,7 @@
  * every deployment carries them and a stored run can be checked again. See docs/reference/assertions.md.
  */
 import type { NodeId } from './node.ts';
+import { isRecord } from './record.ts';
 
 /** How the evaluations of an assertion decide its outcome. */
 export type AssertionKind = 'always' | 'always-or-unreachable' | 'sometimes' | 'reachable' | 'unreachable';
@@ -86,7 +87,7 @@ export function parseAssertionLine(text: string): AssertionEvent | MalformedAsse
       ? { malformed: 'it is not valid JSON', text }
       : undefined;
   }
-  if (!isObject(line) || !Object.hasOwn(line, KEY)) return undefined;
+  if (!isRecord(line) || !Object.hasOwn(line, KEY)) return undefined;
   if (typeof line.unreadable === 'string' && typeof line.text === 'string')
     return { malformed: line.unreadable, text: line.text };
   const event = eventOf(line[KEY]);
@@ -95,7 +96,7 @@ export function parseAssertionLine(text: string): AssertionEvent | MalformedAsse
 
 /** Returns the event, or what is wrong with the fields. */
 function eventOf(fields: unknown): AssertionEvent | string {
-  if (!isObject(fields)) return `"${KEY}" must be an object`;
+  if (!isRecord(fields)) return `"${KEY}" must be an object`;
   const { hit, must_hit: mustHit, assert_type: type, condition, details, location } = fields;
   const message = fields.message ?? fields.id;
   if (typeof message !== 'string' || message === '') return '"message" must be a non-empty string';
@@ -110,7 +111,7 @@ function eventOf(fields: unknown): AssertionEvent | string {
     sometimes: 'sometimes',
     reachability: mustHit ? 'reachable' : 'unreachable',
   } as const;
-  const { file, begin_line: line } = isObject(location) ? location : ({} as Record<string, unknown>);
+  const { file, begin_line: line } = isRecord(location) ? location : ({} as Record<string, unknown>);
   return {
     kind: kinds[type],
     message,
@@ -122,10 +123,6 @@ function eventOf(fields: unknown): AssertionEvent | string {
       ? { location: { file, line: typeof line === 'number' ? line : 0 } }
       : {}),
   };
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Whether this one event proves the system wrong. */

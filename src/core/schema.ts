@@ -9,6 +9,7 @@ import * as v from 'valibot';
 import type { Range } from './limits.ts';
 import { nearest } from './nearest.ts';
 import { DURATION_EXAMPLES, parseDuration } from './quantity.ts';
+import { clipped } from './wording.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -155,5 +156,5 @@ function quote(value: unknown): string {
     // Cyclic, or nested too deeply.
     quoted = typeof value;
   }
-  return quoted.length > QUOTED_CHARS_MAX ? `${quoted.slice(0, QUOTED_CHARS_MAX)}…` : quoted;
+  return clipped(quoted, QUOTED_CHARS_MAX);
 }

@@ -1,7 +1,9 @@
 /** The time of a run: its units, how messages quote it, and its clock. */
 
+export const NS_PER_US = 1e3;
 export const NS_PER_MS = 1e6;
 export const NS_PER_S = 1e9;
+export const MS_PER_S = 1e3;
 
 /** Formats a time or a duration to the millisecond, as in `1.25 s`. */
 export function seconds(ns: number): string {

@@ -1,7 +1,8 @@
 /**
  * Reads a transaction whose reads and writes are records, such as `{"op": "read", "key": "x", "value": 1}`.
  */
-import { isRecord } from '../store/op-parser.ts';
+
+import { isRecord } from '../core/record.ts';
 import { fieldNamed, nameWords } from './field-names.ts';
 import { usualFunction } from './vocabulary.ts';
 

@@ -2,6 +2,8 @@
  * CSV (RFC 4180), separated by commas, semicolons or tabs. Rows are split here because the
  * libraries for it neither stream synchronously nor report lines.
  */
+
+import { counted } from '../core/wording.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { fieldNamed } from './field-names.ts';
@@ -65,7 +67,7 @@ export const csv: HistoryFormat = {
         }
         const hint = row.length > names.length ? `; quote a cell that contains "${delimiter}"` : '';
         const expected = `the ${hasHeader ? 'header' : 'first row'} ${names.length}`;
-        const problem = `the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and ${expected}${hint}`;
+        const problem = `the row has ${counted(row.length, 'cell')}, and ${expected}${hint}`;
         const word = row.length === 1 ? /^[a-z]+/i.exec(row[0]!)?.[0] : undefined;
         if (word === undefined) throw new LineError(problem);
         sink.skipText(word, problem);

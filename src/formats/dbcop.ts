@@ -2,9 +2,10 @@
  * dbcop's JSON: a list of sessions, each a list of transactions with `events` and `committed`. The list may
  * be the `data` of an object that describes the test.
  */
+
+import { isRecord } from '../core/record.ts';
 import { exactJson } from '../store/exact-json.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { isRecord } from '../store/op-parser.ts';
 import { type HistoryFormat, type RecordSink, STANDARD_EVENT } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
 

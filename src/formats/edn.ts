@@ -2,8 +2,10 @@
  * Jepsen's history.edn: a sequence of maps, or one vector or list of them, with any line breaks. Porcupine's
  * key-value histories are such maps too, with a `:key`.
  */
+
+import { isRecord } from '../core/record.ts';
 import { CutOffError, excerpt, LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { EdnOpReader } from './edn-op-reader.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';

@@ -2,8 +2,10 @@
  * Elle's explanation of a cycle, as bug reports quote it: `T1 = {…}` for each completion, and then prose. It
  * is an excerpt of a history, so the reader fills the gaps in the way that constrains the order least.
  */
+
+import { isRecord } from '../core/record.ts';
 import { LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { EdnReader } from './edn-reader.ts';
 import { type HistoryFormat, STANDARD_EVENT } from './format.ts';

@@ -3,8 +3,10 @@
  * keys that it read or wrote, and each key is checked as a register. A violation on one key is a violation of
  * the whole store; the converse does not hold, so the notes say what is left unchecked.
  */
+
+import { isRecord } from '../core/record.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import type { HistoryFormat } from './format.ts';
 import { readJsonItems } from './json-items.ts';
 

@@ -3,9 +3,11 @@
  * breaks. Each object is delimited by bracket matching and parsed separately, so the text is never parsed as
  * a whole.
  */
+
+import { isRecord } from '../core/record.ts';
 import { exactJson, jsonStringEnd } from '../store/exact-json.ts';
 import { CutOffError, excerpt, LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { isComment, lastLine, type RecordSink } from './format.ts';
 

@@ -8,9 +8,11 @@
 
 import { History, NONE } from '../core/history/history.ts';
 import type { Key } from '../core/history/op.ts';
+import { isRecord } from '../core/record.ts';
+import { counted } from '../core/wording.ts';
 import type { HistoryBuilder } from '../store/history-builder.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields, type ParsedOp } from '../store/op-parser.ts';
+import type { OpFields, ParsedOp } from '../store/op-parser.ts';
 import { fieldNamed } from './field-names.ts';
 import { isRead } from './vocabulary.ts';
 
@@ -123,7 +125,7 @@ export class KeyTuples {
   split(history: History): { history: History; notes: string[] } {
     if (this.areTuples) {
       const keyed = splitHistory(history);
-      const keys = `${keyed.keys.length} independent key${keyed.keys.length === 1 ? '' : 's'}`;
+      const keys = counted(keyed.keys.length, 'independent key');
       const notes = [`values are [key value] tuples: ${keys}`];
       if (this.#bareResults > 0)
         notes.push(

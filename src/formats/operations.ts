@@ -2,8 +2,9 @@
 
 import { History, NONE } from '../core/history/history.ts';
 import type { CompletionType } from '../core/history/op.ts';
+import { isRecord } from '../core/record.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import { accessesIn } from './accesses.ts';
 import { EXPECTED, missingField, REPLACEMENT } from './field-names.ts';
 import { observes } from './mapping/data-columns.ts';

@@ -9,9 +9,11 @@
 
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { NS_PER_MS } from '../core/time.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
+import { clippedToFit } from '../core/wording.ts';
 
 export interface TracedRun {
   /** The name of the run or file. */
@@ -28,7 +30,6 @@ export interface TracedRun {
 /** Keeps a line well below the 4 MiB that receivers commonly accept. */
 const LINE_CHARS_MAX = 512 * 1024;
 const ATTRIBUTE_CHARS_MAX = 1024;
-const NS_PER_MS = 1e6;
 const KIND = { internal: 1, client: 3 } as const;
 const STATUS_ERROR = 2;
 /** The first digit of a span id, which also keeps it from being all zeros. */
@@ -111,7 +112,7 @@ function anyValue(value: string | number | boolean): object {
 
 /** Truncated, and without lone surrogates: a protobuf string must be valid UTF-8. */
 function attributeText(text: string): string {
-  const clipped = text.length > ATTRIBUTE_CHARS_MAX ? `${text.slice(0, ATTRIBUTE_CHARS_MAX - 1)}…` : text;
+  const clipped = clippedToFit(text, ATTRIBUTE_CHARS_MAX);
   return clipped.replace(/\p{Surrogate}/gu, '\ufffd');
 }
 

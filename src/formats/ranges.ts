@@ -6,8 +6,8 @@
 
 import { History, NONE } from '../core/history/history.ts';
 import type { Op } from '../core/history/op.ts';
+import { isRecord } from '../core/record.ts';
 import { excerpt } from '../store/line-error.ts';
-import { isRecord } from '../store/op-parser.ts';
 import { fieldNamed } from './field-names.ts';
 import { EarlierLineError } from './line-order.ts';
 

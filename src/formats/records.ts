@@ -5,8 +5,9 @@
 import type { History } from '../core/history/history.ts';
 import type { OpType, ProcessId } from '../core/history/op.ts';
 import { TxnBuffer } from '../core/history/txn-buffer.ts';
+import { isRecord } from '../core/record.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { indexField, isRecord, type OpFields, typeField } from '../store/op-parser.ts';
+import { indexField, type OpFields, typeField } from '../store/op-parser.ts';
 import { type CellReader, likelyValue, quantityReader, type Spellings } from './csv-cells.ts';
 import { missingField, quotedNames } from './field-names.ts';
 import type { HistoryFormat, PlainTxn, RecordSink } from './format.ts';

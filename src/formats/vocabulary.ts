@@ -2,8 +2,8 @@
 
 import { operationAccess } from '../core/history/access.ts';
 import type { OpType } from '../core/history/op.ts';
+import { isRecord } from '../core/record.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { isRecord } from '../store/op-parser.ts';
 import { wordOf } from './outcome-words.ts';
 
 /** `return` says only that the call ended, not how. */

@@ -3,8 +3,9 @@
  * would hide an anomaly, or the write that explains a read.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
+import { isRecord } from '../core/record.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import { type Field, fieldNamed, quotedNames } from './field-names.ts';
 import { type Column, Profile } from './mapping/profile.ts';
 import { numericTime } from './times.ts';

@@ -1,5 +1,7 @@
 /** Unwraps a history that is one field of an object, as in `{"seed": 1, "operations": […]}`. */
-import { isRecord, type OpFields } from '../store/op-parser.ts';
+
+import { isRecord } from '../core/record.ts';
+import type { OpFields } from '../store/op-parser.ts';
 import { accessesIn } from './accesses.ts';
 import { fieldNamed, quotedNames } from './field-names.ts';
 import type { RecordSink } from './format.ts';

@@ -4,6 +4,7 @@ import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import type { NodeId } from '../core/node.ts';
+import { isRecord } from '../core/record.ts';
 import { type Settings, settingsInForce, settingValues, withSettingAliases } from '../core/setting.ts';
 import type { Address } from '../env/real/dialler.ts';
 import type { HostSpec } from '../env/real/host-protocol.ts';
@@ -66,12 +67,12 @@ function parse(source: string): ClusterInput {
   } catch (error) {
     throw invalid(messageOf(error));
   }
-  if (!isObject(input)) throw invalid('it must be a JSON object');
+  if (!isRecord(input)) throw invalid('it must be a JSON object');
   return input;
 }
 
 function givenSettings(target: Target<unknown>, settings: Settings): Settings {
-  if (!isObject(settings)) throw invalid('"settings" must be a JSON object');
+  if (!isRecord(settings)) throw invalid('"settings" must be a JSON object');
   return withSettingAliases(target.settings, settings);
 }
 
@@ -84,10 +85,6 @@ function bundledPath(name: string | undefined): string {
 
 function isAddress(address: Address | undefined): boolean {
   return typeof address?.host === 'string' && Number.isInteger(address.port);
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function invalid(reason: string): BadInputError {

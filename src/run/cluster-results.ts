@@ -6,6 +6,7 @@ import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
 import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import type { Anomaly, CheckResult, TimeSpan } from '../core/verdict/verdict.ts';
+import { counted } from '../core/wording.ts';
 import { type TargetKind, traitsOf } from '../target/kinds.ts';
 
 export const NODE_HEALTH = 'node-health';
@@ -159,8 +160,4 @@ export function isHung({ results }: { readonly results: readonly CheckResult[] }
 
 function failure(checker: string, summary: string, anomaly: Anomaly): CheckResult {
   return { checker, valid: false, summary, anomalies: [anomaly] };
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

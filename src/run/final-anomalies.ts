@@ -4,6 +4,7 @@ import type { Catalog } from '../catalog.ts';
 import { HANG } from '../core/hang-error.ts';
 import { loadMsOf } from '../core/scenario.ts';
 import { STATE_INVARIANTS } from '../core/state-invariant.ts';
+import { NS_PER_MS } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import { checkersOf } from './checkers.ts';
@@ -22,7 +23,6 @@ type FinalAnomaly = Anomaly & { readonly checker: string };
 const ALWAYS_FINAL: readonly string[] = ['node-exits', 'node-protocol', 'livelock', HANG];
 /** The system defines these conditions. One that is checked after the load may only have come too early. */
 const FINAL_UNDER_LOAD: readonly string[] = ['assertions', STATE_INVARIANTS];
-const NS_PER_MS = 1e6;
 
 export async function finalAnomaliesOf(run: TimedRecord, catalog: Catalog): Promise<FinalAnomaly[]> {
   return finalAnomalies(run, await checkersOf(run.scenario, catalog));

@@ -2,8 +2,7 @@
 import type { History } from '../core/history/history.ts';
 import { type Plan, planOf } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
-
-const NS_PER_MS = 1e6;
+import { NS_PER_MS } from '../core/time.ts';
 
 interface Ended {
   readonly history: History;

@@ -7,12 +7,11 @@
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Stretch } from '../core/generators/between.ts';
 import type { QuietWindows, Scenario } from '../core/scenario.ts';
+import { NS_PER_S } from '../core/time.ts';
 
 export interface Round extends Stretch {
   readonly nemeses: readonly Nemesis[];
 }
-
-const NS_PER_S = 1e9;
 
 /** The number of rounds in a full rotation: one per nemesis, and one for all of them together. */
 export function roundsPerRotation(nemesisCount: number): number {

@@ -23,6 +23,7 @@ import { type Plan, type PlannedLoad, planGenerator } from '../core/plan.ts';
 import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { settingsInForce } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
+import { NS_PER_S } from '../core/time.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
 import { Activity } from './adaptive/activity.ts';
@@ -45,7 +46,6 @@ import { firstFault, type OptionsOf, scheduledFaults } from './scheduled-faults.
 import type { ShortRecovery } from './short-recovery.ts';
 import { triggeredFaults } from './triggered-faults.ts';
 
-const NS_PER_S = 1e9;
 /** The longest make-up attempt: the fault lasts two thirds of it, and the system settles in the rest. */
 const ATTEMPT_S_MAX = 3;
 /** Under an adaptive pace, the nemeses that cannot follow it act this much less often, to allow progress. */

@@ -12,9 +12,9 @@ import { nextOp } from '../core/generators/ask.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import type { Invocation } from '../core/history/op.ts';
 import type { NodeId } from '../core/node.ts';
+import { NS_PER_S } from '../core/time.ts';
 import type { GivenParameters } from './resolve/fault-parameters.ts';
 
-const NS_PER_S = 1e9;
 /** A nemesis that has not yielded the requested fault after this many operations never will. */
 const POLLS_MAX = 1000;
 

@@ -7,14 +7,13 @@ import { StringDecoder } from 'node:string_decoder';
 import { type FaultSource, faultsOf } from '../core/faults/faults.ts';
 import { History } from '../core/history/history.ts';
 import { loadMsOf, type Scenario } from '../core/scenario.ts';
+import { NS_PER_MS, NS_PER_S } from '../core/time.ts';
 import { inputError } from '../store/history-file.ts';
 import { type ParsedOp, parseOpLine } from '../store/op-parser.ts';
 import type { RunProgress } from '../views/run-summary.ts';
 
 /** Read per poll; the rest of a long history follows in later polls. */
 const READ_BYTES = 32 * 1024 * 1024;
-const NS_PER_MS = 1e6;
-const NS_PER_S = 1e9;
 const SECONDS_SHOWN = 120;
 
 export class LiveRun {

@@ -4,6 +4,8 @@
  * as strings of digits, and duplicate names are rejected. So is excessive nesting, which would overflow the
  * stack of any code that walks the value.
  */
+
+import { isRecord } from '../core/record.ts';
 import { DEPTH_MAX, LineError } from './line-error.ts';
 
 const SPACE = 32;
@@ -85,7 +87,7 @@ function nameCountIn(text: string): number {
 }
 
 function ownNameCount(value: unknown): number {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? Object.keys(value).length : 0;
+  return isRecord(value) ? Object.keys(value).length : 0;
 }
 
 function nameCountOf(value: unknown): number {

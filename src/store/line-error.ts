@@ -2,12 +2,14 @@
  * Why a line of a file is rejected. The reader adds the file name and line number. The message may quote the
  * file, so it is truncated and stripped of control characters.
  */
+import { clipped } from '../core/wording.ts';
+
 const MESSAGE_CHARS_MAX = 400;
 const CONTROLS = /[\p{Cc}\p{Zl}\p{Zp}]+/gu;
 
 export class LineError extends Error {
   constructor(message: string) {
-    super(truncate(message, MESSAGE_CHARS_MAX).replace(CONTROLS, ' '));
+    super(clipped(message, MESSAGE_CHARS_MAX).replace(CONTROLS, ' '));
   }
 }
 
@@ -24,9 +26,5 @@ const SHOWN_CHARS_MAX = 40;
 
 /** The start of a text, for quoting in an error message. */
 export function excerpt(text: string): string {
-  return truncate(text, SHOWN_CHARS_MAX);
-}
-
-function truncate(text: string, charsMax: number): string {
-  return text.length <= charsMax ? text : `${text.slice(0, charsMax)}…`;
+  return clipped(text, SHOWN_CHARS_MAX);
 }

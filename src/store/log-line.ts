@@ -3,9 +3,9 @@
  * and works with grep. Continuation lines of an entry start with a tab.
  */
 import type { LogLine } from '../core/cluster.ts';
+import { NS_PER_S } from '../core/time.ts';
 
 const ENTRY = /^(\d+)\.(\d{9}) (.*)$/;
-const NS_PER_S = 1_000_000_000;
 
 /** Includes the trailing newline. */
 export function logText({ timeNs, text }: LogLine): string {

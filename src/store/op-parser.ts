@@ -5,6 +5,7 @@
 import { boundedExchanges } from '../core/history/exchanges.ts';
 import { type NewOp, OP_TYPES } from '../core/history/history.ts';
 import type { Key, OpType, ProcessId } from '../core/history/op.ts';
+import { isRecord } from '../core/record.ts';
 import { exactJson } from './exact-json.ts';
 import { excerpt, LineError, NotJsonError } from './line-error.ts';
 
@@ -55,10 +56,6 @@ export function objectOf(text: string): OpFields {
   }
   if (isRecord(value)) return value;
   throw new LineError(`not an operation but ${excerpt(text)}; a history has one JSON object a line`);
-}
-
-export function isRecord(value: unknown): value is OpFields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 export function indexField(index: unknown): number | undefined {

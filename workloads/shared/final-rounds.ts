@@ -8,6 +8,7 @@ import {
   eachThread,
   type GeneratorLike,
   type Key,
+  NS_PER_S,
   onThreads,
   sleep,
   type WorkloadOptions,
@@ -17,7 +18,6 @@ import {
 const RECOVERY_S = 10;
 const CONVERGENCE_S = 5;
 const ROUND_S = 2;
-const NS_PER_S = 1e9;
 
 /** How long replicas may take to converge after updates and faults. */
 export function convergenceS({ recoveryS = RECOVERY_S }: WorkloadOptions): number {

@@ -13,6 +13,7 @@ import {
   type GeneratorEvent,
   type GeneratorLike,
   type Invocation,
+  NS_PER_S,
   nextOpThen,
   type Op,
   type WorkloadOptions,
@@ -30,7 +31,6 @@ const GOAL_MAX = 500;
 /** Some brokers drop messages from longer queues by default. */
 const DEFAULT_CAPACITY = 1000;
 const DEFAULT_RECOVERY_S = 10;
-const NS_PER_S = 1e9;
 
 interface State {
   readonly phase: keyof typeof ENQUEUE_RATIOS;

@@ -3,6 +3,8 @@
  * ordered list of `["r", key, value]` and `["w", key, value]`. Registers that no operation connects are
  * checked independently.
  */
+
+import { isRecord } from '../../../src/index.ts';
 import { canonicalText, sameValue } from '../canonical.ts';
 import {
   type Effect,
@@ -38,10 +40,6 @@ function isKey(key: unknown): key is string | number {
   return typeof key === 'string' || typeof key === 'number';
 }
 
-function isCells(value: unknown): value is Cells {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function microOf(item: unknown): Micro | undefined {
   if (!Array.isArray(item) || item.length < 2) return undefined;
   const [f, key, value] = item as [unknown, unknown, unknown];
@@ -56,15 +54,15 @@ function microsOf(op: ModelOp): readonly Micro[] | undefined {
   const { f, value, output, outcome } = op;
   if (f === 'txn') return allOf(outcome === 'ok' && Array.isArray(output) ? output : value, microOf);
   if (f === 'write') {
-    const pairs = isCells(value) ? Object.entries(value) : value;
+    const pairs = isRecord(value) ? Object.entries(value) : value;
     return allOf(pairs, (item) => microOf(Array.isArray(item) && item.length === 2 ? ['w', ...item] : item));
   }
   if (f !== 'read') return undefined;
   if (outcome === 'ok') {
-    if (isCells(output)) return allOf(Object.entries(output), (pair) => microOf(['r', ...(pair as [])]));
+    if (isRecord(output)) return allOf(Object.entries(output), (pair) => microOf(['r', ...(pair as [])]));
     return isKey(value) ? [{ isRead: true, key: String(value), value: output ?? null }] : undefined;
   }
-  const keys = isCells(value) ? Object.keys(value) : Array.isArray(value) ? value : [value];
+  const keys = isRecord(value) ? Object.keys(value) : Array.isArray(value) ? value : [value];
   return keys.every(isKey) ? keys.map((key) => ({ isRead: true, key: String(key), value: null })) : undefined;
 }
 

@@ -1,9 +1,10 @@
 /** Reads the parts of a document whose structure nothing has validated. A part of the wrong type is empty. */
+import { isRecord } from '../../core/record.ts';
 
 export type Data = Readonly<Record<string, unknown>>;
 
 export function objectOf(value: unknown): Data {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Data) : {};
+  return isRecord(value) ? (value as Data) : {};
 }
 
 export function listOf(value: unknown): readonly unknown[] {

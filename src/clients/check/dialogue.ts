@@ -1,5 +1,6 @@
 /** Sends one operation at a time, and compares each outcome with the one that the workload promises. */
 import type { Completion, Invocation } from '../../core/history/op.ts';
+import { clipped } from '../../core/wording.ts';
 import type { Misfit } from '../../target/described-client.ts';
 import { ACCOUNTS, BALANCE } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
@@ -230,7 +231,7 @@ function outcomeText(op: Invocation, completion: Completion): string {
   if (type !== 'ok') return `ended with the error "${error}"`;
   if (value === undefined) return 'succeeded';
   const text = JSON.stringify(resultOf(op, completion));
-  return `returned ${text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text}`;
+  return `returned ${clipped(text, VALUE_CHARS_MAX)}`;
 }
 
 function statusHint({ completion, exchanges }: Attempt): string | undefined {

@@ -1,5 +1,6 @@
 /** For each workload, a short sequence of operations whose outcomes show whether a description is right. */
 import type { Completion } from '../../core/history/op.ts';
+import { isRecord } from '../../core/record.ts';
 import type { Misfit } from '../../target/described-client.ts';
 import { ACCOUNTS, BALANCE } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
@@ -16,11 +17,9 @@ const NO_REPEATS = 'to send each value only once, write "repeats: false" beside 
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 const sorted = (list: readonly unknown[]): unknown[] => list.toSorted((a, b) => Number(a) - Number(b));
-const isObject = (value: unknown): boolean =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function resultHint({ type, value }: Completion): string | undefined {
-  return type === 'ok' && [value].flat().some(isObject) ? 'name the field with "result"' : undefined;
+  return type === 'ok' && [value].flat().some(isRecord) ? 'name the field with "result"' : undefined;
 }
 
 function returns(expected: unknown, view = (value: unknown): unknown => value): Expectation {
@@ -144,7 +143,7 @@ async function bank(dialogue: Dialogue): Promise<void> {
     return { ...expectation, expected: JSON.stringify(all) };
   };
   const hint = (completion: Completion) =>
-    Object.values(completion.value ?? {}).some(isObject)
+    Object.values(completion.value ?? {}).some(isRecord)
       ? 'name the field of the balances with "result"'
       : completion.type === 'ok'
         ? 'create the accounts in "setUp", with {account} and {balance}'

@@ -7,6 +7,8 @@
 import type { History } from '../history/history.ts';
 import { NONE } from '../history/history.ts';
 import type { NodeId } from '../node.ts';
+import { isRecord } from '../record.ts';
+import { NS_PER_MS } from '../time.ts';
 import { declaredFaultTraits } from './fault-kind.ts';
 import type { FaultRecord } from './fault-record.ts';
 import type { Nemesis } from './nemesis.ts';
@@ -45,8 +47,6 @@ interface Outcome {
   readonly count: number;
   readonly evidence: Evidence;
 }
-
-const NS_PER_MS = 1e6;
 
 /**
  * The faults of a run in order of injection. A fault lasts from the invocation that injected it to the
@@ -187,5 +187,5 @@ export function outcomeOf(value: unknown): Outcome {
 }
 
 function recordOf(value: unknown): Evidence {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Evidence) : {};
+  return isRecord(value) ? (value as Evidence) : {};
 }

@@ -8,10 +8,10 @@ import type { Context } from '../context.ts';
 import type { Asked, Generator, GeneratorEvent, GeneratorLike } from '../generator.ts';
 import { nextOp } from '../generators/ask.ts';
 import type { Invocation } from '../history/op.ts';
+import { NS_PER_MS } from '../time.ts';
 import type { FaultValue, Nemesis, NemesisOptions } from './nemesis.ts';
 import type { FaultParameter, FaultParameters } from './parameters.ts';
 
-const NS_PER_MS = 1e6;
 const READY_POLL_NS = 50 * NS_PER_MS;
 const HOUR_MS = 3_600_000;
 

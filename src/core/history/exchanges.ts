@@ -1,4 +1,6 @@
 /** The requests and responses of a history's operations, within a bound on memory. No checker reads them. */
+
+import { clippedToFit } from '../wording.ts';
 import type { OpExchange } from './op.ts';
 
 export const EXCHANGES_PER_OP_MAX = 6;
@@ -14,12 +16,11 @@ export function boundedExchanges(given: unknown): OpExchange[] | undefined {
   const exchanges = given
     .filter((each) => typeof each?.request === 'string' && typeof each.response === 'string')
     .slice(-EXCHANGES_PER_OP_MAX)
-    .map(({ request, response }) => ({ request: clipped(request), response: clipped(response) }));
+    .map(({ request, response }) => ({
+      request: clippedToFit(request, EXCHANGE_CHARS_MAX),
+      response: clippedToFit(response, EXCHANGE_CHARS_MAX),
+    }));
   return exchanges.length === 0 ? undefined : exchanges;
-}
-
-function clipped(text: string): string {
-  return text.length > EXCHANGE_CHARS_MAX ? `${text.slice(0, EXCHANGE_CHARS_MAX - 1)}…` : text;
 }
 
 /**

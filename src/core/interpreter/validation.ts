@@ -3,6 +3,7 @@ import { type Context, NEMESIS_THREAD } from '../context.ts';
 import { FaultlineError, messageOf } from '../errors.ts';
 import type { PlannedOp } from '../generator.ts';
 import type { Completion } from '../history/op.ts';
+import { clipped } from '../wording.ts';
 import type { NemesisRouter } from './nemesis-router.ts';
 
 /** Throws unless the operation can be invoked, now or at its time. */
@@ -71,5 +72,5 @@ export function checkCompletion(completion: Completion, op: PlannedOp): void {
 
 function formatValue(value: unknown): string {
   const text = JSON.stringify(value) ?? String(value);
-  return text.length <= 200 ? text : `${text.slice(0, 200)}…`;
+  return clipped(text, 200);
 }

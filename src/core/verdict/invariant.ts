@@ -2,6 +2,7 @@
 
 import { type History, NONE } from '../history/history.ts';
 import type { CompletionType, Key } from '../history/op.ts';
+import { counted } from '../wording.ts';
 import type { Checker } from './checker.ts';
 import { withExamined } from './examined.ts';
 import type { Anomaly, CheckResult } from './verdict.ts';
@@ -75,7 +76,7 @@ export function invariant(
       const summary =
         violations.length === 0
           ? `holds for ${ops.length} operations`
-          : `${violations.length} violation${violations.length === 1 ? '' : 's'} in ${ops.length} operations`;
+          : `${counted(violations.length, 'violation')} in ${ops.length} operations`;
       const anomalies = violations.slice(0, ANOMALIES_MAX).map((each) => anomalyOf(name, each));
       const stats = { anomalyCounts: { [name]: violations.length } };
       const isTruncated = violations.length > anomalies.length;

@@ -1,5 +1,6 @@
 /** Graceful stops of simulated servers: the signal, the grace period and the kill. */
 import type { NodeId } from '../../core/node.ts';
+import { NS_PER_MS } from '../../core/time.ts';
 import type { NodeProgram } from '../../runtimes/node/program.ts';
 import type { Turns } from '../../runtimes/node/turns.ts';
 import type { ProgramExit } from '../../runtimes/program-runtime.ts';
@@ -7,8 +8,6 @@ import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import { StreamSocket } from '../../sim/kernel/net/stream-socket.ts';
 import { type NodeStop, statusOf } from '../deploys/stops.ts';
 import type { SimNode } from './node-set.ts';
-
-const NS_PER_MS = 1e6;
 
 export class ServerStops {
   /** It has the clients' sockets, and no fault keeps its timers from firing. */

@@ -1,8 +1,8 @@
 /** Applies the initial state that a file declares, as updates that complete before its first operation. */
 import { History } from '../../core/history/history.ts';
 import type { Key } from '../../core/history/op.ts';
+import { isRecord } from '../../core/record.ts';
 import { highestProcess } from '../../formats/reused-processes.ts';
-import { isRecord } from '../../store/op-parser.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { hasEvent } from './client-events.ts';

@@ -1,6 +1,6 @@
 /** Infers how the registers of transactions started, if its reads show that they were not empty. */
 import type { History } from '../../core/history/history.ts';
-import { isRecord } from '../../store/op-parser.ts';
+import { isRecord } from '../../core/record.ts';
 import { type Choice, REGISTER_TXN_CHECKERS } from './checker-selection.ts';
 
 /** A plausible value of `-o init=` for these checkers. Undefined if a read has returned null. */

@@ -4,8 +4,8 @@
  */
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
+import { isRecord } from '../../core/record.ts';
 import { isRead } from '../../formats/vocabulary.ts';
-import { isRecord } from '../../store/op-parser.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';

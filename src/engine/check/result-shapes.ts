@@ -4,9 +4,9 @@
  */
 import { quoted } from '../../core/escaping/shell-word.ts';
 import type { History } from '../../core/history/history.ts';
+import { isRecord } from '../../core/record.ts';
 import { fieldNamed } from '../../formats/field-names.ts';
 import { excerpt } from '../../store/line-error.ts';
-import { isRecord } from '../../store/op-parser.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { clientFs } from './checker-selection.ts';
 import { hasEvent, mapped } from './client-events.ts';

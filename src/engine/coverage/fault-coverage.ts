@@ -1,9 +1,9 @@
 /** Summarizes how the faults of one run overlapped with each other and with successful operations. */
 import { type FaultRecord, startupMs, stoppedNodes } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
+import { NS_PER_MS } from '../../core/time.ts';
 import { type FaultCoverage, pairsOf } from '../../views/coverage.ts';
 
-const NS_PER_MS = 1e6;
 /** A time without a success is an outage if it exceeds all of these, which a slow or idle system does not. */
 const OUTAGE = { ms: 500, operations: 5, latencies: 3 } as const;
 

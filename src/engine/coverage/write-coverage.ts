@@ -3,9 +3,8 @@ import { isFromState, responseKind } from '../../core/errors.ts';
 import { type FaultRecord, lastHealMs } from '../../core/faults/fault-record.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import { NS_PER_MS } from '../../core/time.ts';
 import type { WriteCoverage } from '../../views/coverage.ts';
-
-const NS_PER_MS = 1e6;
 
 interface LoadedRun {
   readonly scenario: Pick<Scenario, 'timeLimitS'>;

@@ -1,10 +1,10 @@
 /** Follows the runs of one simulated seed, so that a worker can report how far the seed has got. */
 import type { Cluster } from '../../core/cluster.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import { NS_PER_S } from '../../core/time.ts';
 import type { Progress, RunRequest } from '../../run.ts';
 import type { SeedStatus } from '../../views/seed-status.ts';
 
-const NS_PER_S = 1e9;
 const STARTING = 'starting the nodes';
 
 export class SeedMonitor {

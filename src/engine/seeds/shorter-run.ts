@@ -4,6 +4,7 @@
  */
 import type { Catalog } from '../../catalog.ts';
 import { type History, NONE } from '../../core/history/history.ts';
+import { NS_PER_S } from '../../core/time.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
@@ -16,7 +17,6 @@ const INTERVALS_MIN = 4;
 /** The extra run pays off only if it has at most this share of the time limit, and saves this much of it. */
 const TIME_LIMIT_RATIO_MAX = 0.5;
 const SAVED_S_MIN = 4;
-const NS_PER_S = 1e9;
 
 export function isTimeLimitOpen({ timeLimitS, quiet, rotates, schedule }: ScenarioInput): boolean {
   return areOpen(timeLimitS, quiet, rotates, schedule);

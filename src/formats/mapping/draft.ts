@@ -1,5 +1,7 @@
 /** A mapping that is being derived, with the sampled operations and the columns that have no meaning yet. */
-import { isRecord, type OpFields } from '../../store/op-parser.ts';
+
+import { isRecord } from '../../core/record.ts';
+import type { OpFields } from '../../store/op-parser.ts';
 import { type Field, fieldNamed } from '../field-names.ts';
 import { EarlierLineError } from '../line-order.ts';
 import { roleOfName } from '../outcome-words.ts';

@@ -1,6 +1,8 @@
 /** A mapping says what each column of a file means. Under a mapping, a record can be read in only one way. */
+
+import { isRecord } from '../../core/record.ts';
 import { excerpt } from '../../store/line-error.ts';
-import { isRecord, type OpFields } from '../../store/op-parser.ts';
+import type { OpFields } from '../../store/op-parser.ts';
 import { FIELDS, type Field, quotedNames } from '../field-names.ts';
 import { type OutcomeName, outcomeMappingOf, type Role, wordOf } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';

@@ -1,5 +1,6 @@
 /** Binds the columns that the user names, the function's column, and those whose names and values agree. */
-import { isRecord } from '../../store/op-parser.ts';
+
+import { isRecord } from '../../core/record.ts';
 import { accessesIn } from '../accesses.ts';
 import { FIELDS, type Field, fieldMappingOf, fieldNamed, nameRank, quotedNames } from '../field-names.ts';
 import { meaningOfWord, roleOfName, wordOf } from '../outcome-words.ts';

@@ -1,5 +1,6 @@
 /** Finds the columns that say how an operation ended. A name counts only if the values fit it. */
-import { isRecord } from '../../store/op-parser.ts';
+
+import { isRecord } from '../../core/record.ts';
 import { fieldNamed, quotedNames } from '../field-names.ts';
 import {
   flagOf,

@@ -3,7 +3,9 @@
  * has the first records, and each later one that shows a new kind of value for its function in some column.
  * So the only timeout in a million records is in the sample, which stays small.
  */
-import { isRecord, type OpFields } from '../../store/op-parser.ts';
+
+import { isRecord } from '../../core/record.ts';
+import type { OpFields } from '../../store/op-parser.ts';
 import { fieldNamed } from '../field-names.ts';
 import { looksLikeError, meaningOfWord, wordOf } from '../outcome-words.ts';
 import { usualFunction } from '../vocabulary.ts';

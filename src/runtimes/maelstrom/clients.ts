@@ -5,15 +5,9 @@
 import { isDefinite } from '../../core/errors.ts';
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
+import { isRecord } from '../../core/record.ts';
 import type { Env } from '../../env/env.ts';
-import {
-  canonical,
-  exact,
-  integerOf,
-  isObject,
-  type JsonObject,
-  parseTyped,
-} from '../../target/maelstrom/json.ts';
+import { canonical, exact, integerOf, type JsonObject, parseTyped } from '../../target/maelstrom/json.ts';
 import { Message, SETUP } from '../../target/maelstrom/message.ts';
 import type { ClientFactory, ClientProgram } from '../../target/target.ts';
 import { ERROR_CODE, errorNamed } from './error-codes.ts';
@@ -51,7 +45,7 @@ class RpcClient implements ClientProgram<Message> {
 
   onMessage(_: NodeId, { bodyText }: Message): void {
     const body = parseTyped(bodyText) as JsonObject;
-    const repliesTo = isObject(body.in_reply_to) ? Number(body.in_reply_to.$float) : body.in_reply_to;
+    const repliesTo = isRecord(body.in_reply_to) ? Number(body.in_reply_to.$float) : body.in_reply_to;
     if (this.#pending === null || repliesTo !== this.#msgId) return;
     const { rpc, done } = this.#pending;
     this.#pending = null;
@@ -181,13 +175,13 @@ function kafka(): Translator {
         reply: { msgs: mapOf(listOf(tuple(integer, anything))) },
         onReply: ({ msgs }) => poll(msgs as LogEntries),
       };
-    const keys = ((isObject(value) ? value.keys : value) as readonly unknown[]).map(String);
+    const keys = ((isRecord(value) ? value.keys : value) as readonly unknown[]).map(String);
     const assign = (retained: JsonObject): Completion => {
       positions = Object.fromEntries(keys.map((key) => [key, retained[key] ?? 0]));
       return { type: 'ok' };
     };
     // As in Maelstrom, a seek to the beginning needs no request.
-    if (isObject(value)) return assign({});
+    if (isRecord(value)) return assign({});
     return {
       request: { type: 'list_committed_offsets', keys },
       reply: { offsets: mapOf(integer) },

@@ -4,6 +4,7 @@
  * process and a simulated one.
  */
 import type { NodeId } from '../../core/node.ts';
+import { clipped } from '../../core/wording.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
 import { type JsonObject, parseTyped } from '../../target/maelstrom/json.ts';
 import { isClient, Message, SETUP } from '../../target/maelstrom/message.ts';
@@ -202,5 +203,5 @@ export class NodeBridge implements NodeProgram<Message> {
 }
 
 function excerpt(text: string): string {
-  return text.length > EXCERPT_CHARS ? `${text.slice(0, EXCERPT_CHARS)}…` : text;
+  return clipped(text, EXCERPT_CHARS);
 }

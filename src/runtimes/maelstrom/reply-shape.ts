@@ -1,5 +1,7 @@
 /** Validates replies as strictly as Maelstrom does, so that a node that passes here also passes there. */
-import { integerOf, isObject, type JsonObject } from '../../target/maelstrom/json.ts';
+
+import { isRecord } from '../../core/record.ts';
+import { integerOf, type JsonObject } from '../../target/maelstrom/json.ts';
 
 export interface Shape {
   /** For messages: `an integer`. */
@@ -34,7 +36,7 @@ export function tuple(...items: readonly Shape[]): Shape {
 export function mapOf(entry: Shape): Shape {
   return {
     name: `an object, each value ${entry.name}`,
-    matches: (value) => isObject(value) && Object.values(value).every(entry.matches),
+    matches: (value) => isRecord(value) && Object.values(value).every(entry.matches),
   };
 }
 

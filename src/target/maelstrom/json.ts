@@ -2,6 +2,7 @@
  * JSON that keeps 64-bit integers exact. Nodes use them as ids and timestamps, and `JSON.parse` would round
  * distinct ones to the same number. Such an integer is represented as `{ "$integer": "DIGITS" }`.
  */
+import { isRecord } from '../../core/record.ts';
 
 const MAY_BE_INEXACT = /\d{16}/;
 const MAY_BE_FLOAT = /\d[.eE]/;
@@ -35,7 +36,7 @@ export function parseTyped(text: string): unknown {
 /** Undefined unless the value is an integer, of any size. */
 export function integerOf(value: unknown): bigint | undefined {
   if (Number.isSafeInteger(value)) return BigInt(value as number);
-  const digits = isObject(value) ? value.$integer : undefined;
+  const digits = isRecord(value) ? value.$integer : undefined;
   return typeof digits === 'string' && INTEGER.test(digits) ? BigInt(digits) : undefined;
 }
 
@@ -48,14 +49,10 @@ export function stringifyExact(value: unknown): string {
   return JSON.stringify(value).replace(WRAPPED, '$1');
 }
 
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /** Equal for structurally equal values, whatever the order of their fields. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value ?? null, (_, each: unknown) =>
-    isObject(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
+    isRecord(each) ? Object.fromEntries(Object.entries(each).sort(([a], [b]) => (a < b ? -1 : 1))) : each,
   );
 }
 

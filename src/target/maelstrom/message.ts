@@ -1,7 +1,8 @@
 /** A message of Maelstrom's protocol: one line of JSON with `src`, `dest` and `body`. */
 import type { NodeId } from '../../core/node.ts';
+import { isRecord } from '../../core/record.ts';
 import type { Protocol } from '../../env/env.ts';
-import { fieldText, isObject, type JsonObject, parseExact, stringifyExact } from './json.ts';
+import { fieldText, type JsonObject, parseExact, stringifyExact } from './json.ts';
 
 const FIELDS: readonly string[] = ['id', 'src', 'dest', 'body'];
 
@@ -37,11 +38,11 @@ export class Message {
         ? 'has more text after its message (Maelstrom would drop that text silently)'
         : 'is not JSON';
     }
-    if (!isObject(parsed)) return 'is not a JSON object';
+    if (!isRecord(parsed)) return 'is not a JSON object';
     const { src, dest, body } = parsed;
     if (typeof src !== 'string') return 'has no string "src"';
     if (typeof dest !== 'string') return 'has no string "dest"';
-    if (!isObject(body)) return 'has no object "body"';
+    if (!isRecord(body)) return 'has no object "body"';
     if ('id' in parsed && !Number.isInteger(parsed.id)) return 'has an "id" that is not an integer';
     for (const field in parsed)
       if (!FIELDS.includes(field)) return `has the field ${JSON.stringify(field)} outside its body`;

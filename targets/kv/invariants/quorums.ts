@@ -89,7 +89,7 @@ export class QuorumsCheck implements ReplicaCheck {
     const holders = owners.filter(has).map((node) => replica.nameOf(node));
     const quorum = replicas === MAJORITY ? 'a majority' : `${f === 'get' ? 'R' : 'W'} = ${replicas}`;
     const ofWhom = groups.length > 1 ? ' of both the old and the new ones' : '';
-    return `${deed}, which only ${listed(holders)} of its ${owners.length} replicas had on disk, but the quorum is ${quorum}${ofWhom}`;
+    return `${deed}, which only ${listed(holders, 'none')} of its ${owners.length} replicas had on disk, but the quorum is ${quorum}${ofWhom}`;
   }
 
   /** `WatermarksCheck` verifies the watermarks themselves. */

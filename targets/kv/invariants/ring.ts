@@ -152,7 +152,7 @@ class RingChanges implements Monitor {
       this.#fail(
         `the Raft group of ${name} has ` +
           `${voters.length === 0 ? 'no leader with voters' : `the voters ${listed(voters)}`}, ` +
-          `but its voters should be ${count} of ${listed(members)}`,
+          `but its voters should be ${count} of ${listed(members, 'none')}`,
       );
   }
 

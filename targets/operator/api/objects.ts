@@ -2,6 +2,7 @@
  * Kubernetes objects: `kind` is the type, `spec` the desired state and `status` the observed state. Objects
  * are immutable, so the components of a node can share them.
  */
+import { isRecord } from '../../../src/index.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -88,7 +89,7 @@ export function isTerminating({ metadata }: KubeObject): boolean {
 }
 
 export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isRecord(value);
 }
 
 /** Deep equality, ignoring property order. */

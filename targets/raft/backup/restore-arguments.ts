@@ -1,5 +1,5 @@
 /** The arguments of the commands `restore` and `verify`: backups, and then options as JSON. */
-import { BadInputError, unknownName } from '../../../src/index.ts';
+import { BadInputError, isRecord, unknownName } from '../../../src/index.ts';
 import type { RestorePoint } from './recovery.ts';
 
 export interface RestoreArguments {
@@ -31,7 +31,7 @@ export function parseRestoreArguments(command: string, args: readonly unknown[])
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value);
+  return isRecord(value) && !ArrayBuffer.isView(value);
 }
 
 /** A number may be quoted, as `jq --arg` does. */

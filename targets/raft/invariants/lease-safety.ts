@@ -46,7 +46,7 @@ export class LeaseSafety {
     const free = this.#view.nodes.filter((id) => !denies(id));
     const message =
       `the leader lease of ${holder} lasts another ${Math.round(remainingMs)} ms, ` +
-      `but ${listed(free)} may vote for a new leader before it expires`;
+      `but ${listed(free, 'none')} may vote for a new leader before it expires`;
     this.#view.fail({ invariant: 'lease-exclusion', message, nodes: [holder, ...free] });
   }
 

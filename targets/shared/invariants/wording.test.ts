@@ -30,6 +30,10 @@ it('the text that clients throw, and that trace hashes include, is stable', () =
 });
 
 it('lists and long values read as text', () => {
-  expect([[], ['a'], ['a', 'b', 'c']].map((each) => listed(each))).toEqual(['none', 'a', 'a, b and c']);
+  expect([[], ['a'], ['a', 'b', 'c']].map((each) => listed(each, 'none'))).toEqual([
+    'none',
+    'a',
+    'a, b and c',
+  ]);
   expect(valueText(Array(100).fill(7))).toMatch(/^\[7, 7, .{41}…$/);
 });

@@ -2,25 +2,19 @@
  * Phrases for the messages of invariants. A report's conclusion quotes such a message to a reader who has not
  * seen the code, so it says who did what, labels each value, and says what should have held.
  */
+
+import { clipped, counted, listed } from '../../../src/index.ts';
 import { firstDifference } from '../difference.ts';
 import type { VersionVector } from '../version-vector.ts';
 
+export { counted, listed };
+
 const VALUE_CHARS_MAX = 48;
-
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count} ${count === 1 ? noun : plural}`;
-}
-
-/** `a, b and c` */
-export function listed(items: readonly unknown[], ifEmpty = 'none'): string {
-  if (items.length === 0) return ifEmpty;
-  return items.length === 1 ? `${items[0]}` : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
-}
 
 /** `(id 3, tags ["a"])`, cut off if it is long. */
 export function valueText(value: unknown): string {
   const text = fullText(value);
-  return text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
+  return clipped(text, VALUE_CHARS_MAX);
 }
 
 function fullText(value: unknown): string {

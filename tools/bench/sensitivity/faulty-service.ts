@@ -5,6 +5,7 @@
  */
 import type { Ending } from '../../../src/core/generators/play.ts';
 import type { Scenario } from '../../../src/core/scenario.ts';
+import { NS_PER_S } from '../../../src/core/time.ts';
 import { type Completion, type Invocation, KeyedRandom, type Random } from '../../../src/index.ts';
 import type { Request, System } from './system.ts';
 
@@ -18,7 +19,6 @@ export interface Defect {
   readonly victim: number;
 }
 
-const NS_PER_S = 1e9;
 /** These two ratios make about a third of a run's load indeterminate, including its recovery period. */
 const OUTAGE_RATIO = 0.4;
 const SCATTERED_RATIO = 0.25;

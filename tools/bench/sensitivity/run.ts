@@ -1,6 +1,7 @@
 /** One run of a workload's generator, final reads and checkers against an in-memory system. */
 
 import type { Scenario } from '../../../src/core/scenario.ts';
+import { NS_PER_S } from '../../../src/core/time.ts';
 import {
   type Checker,
   type CheckResult,
@@ -17,7 +18,6 @@ import { type FinalOf, playPhases } from '../../../workloads/testing/play-phases
 import { type Defect, FaultyService } from './faulty-service.ts';
 import type { System } from './system.ts';
 
-const NS_PER_S = 1e9;
 /** A small budget usually decides the verdict. The rest would be spent on finding shorter witnesses. */
 const FIRST_STEPS_MAX = 100_000;
 

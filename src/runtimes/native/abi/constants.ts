@@ -84,9 +84,6 @@ export const CLOCK = {
   REALTIME_COARSE: 5,
   TAI: 11,
 } as const;
-export const NS_PER_S = 1e9;
-export const NS_PER_MS = 1e6;
-export const NS_PER_US = 1e3;
 /** The unit of the times in `times` and in `/proc`. */
 export const TICK_NS = 10_000_000;
 

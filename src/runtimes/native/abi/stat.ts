@@ -1,6 +1,7 @@
 /** `struct stat`, `struct statx` and `struct statfs`. */
+
+import { NS_PER_US } from '../../../core/time.ts';
 import type { Stat } from '../../../sim/kernel/fs/stat.ts';
-import { NS_PER_US } from './constants.ts';
 import { ints, longs, PAGE_BYTES, padded } from './words.ts';
 
 const STAT_BYTES = 144;

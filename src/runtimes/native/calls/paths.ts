@@ -1,12 +1,13 @@
 /** The system calls that take paths. Each older form is its `at` form in the working directory. */
 
+import { NS_PER_MS, NS_PER_S } from '../../../core/time.ts';
 import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
 import { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import type { Stat } from '../../../sim/kernel/fs/stat.ts';
 import type { AttributeChange } from '../../../sim/kernel/fs/vfs.ts';
-import { AT, NS_PER_MS, NS_PER_S, OPEN } from '../abi/constants.ts';
+import { AT, OPEN } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
 import { statBytes, statfsBytes, statxBytes } from '../abi/stat.ts';
 import { cString, readLong } from '../abi/words.ts';

@@ -1,8 +1,9 @@
 /** The system calls that wait for descriptors: `poll`, `select` and `epoll`. */
 
+import { NS_PER_MS, NS_PER_US } from '../../../core/time.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { attempt, Errno, fail } from '../../../sim/kernel/errno.ts';
-import { NS_PER_MS, NS_PER_US, OPEN, POLL } from '../abi/constants.ts';
+import { OPEN, POLL } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
 import { EPOLL_EVENT_BYTES, Epoll } from '../descriptions/epoll.ts';
 import { eventsOf, Stream } from '../descriptions/stream.ts';

@@ -1,11 +1,12 @@
 /** The system calls that create, connect and configure sockets. None reaches the real network. */
 
+import { NS_PER_US } from '../../../core/time.ts';
 import { Errno, errnoNumber, fail } from '../../../sim/kernel/errno.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 import type { SocketOwner } from '../../../sim/kernel/net/socket-owner.ts';
 import { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
-import { NS_PER_US, POLL } from '../abi/constants.ts';
+import { POLL } from '../abi/constants.ts';
 import { decodeAddress, encodeAddress } from '../abi/socket-address.ts';
 import { ints, padded } from '../abi/words.ts';
 import { ConnectionSocket } from '../descriptions/connection-socket.ts';

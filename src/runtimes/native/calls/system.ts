@@ -1,9 +1,10 @@
 /** The system calls that describe the machine, which has one CPU, and those that would administer it. */
 
+import { NS_PER_S } from '../../../core/time.ts';
 import { Directory } from '../../../sim/directory.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
-import { KERNEL, NS_PER_S } from '../abi/constants.ts';
+import { KERNEL } from '../abi/constants.ts';
 import { ints, longs, padded, readLong } from '../abi/words.ts';
 import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
 import { denied } from '../guest/privileges.ts';

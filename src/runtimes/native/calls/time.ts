@@ -1,7 +1,8 @@
 /** The system calls that read clocks, sleep and set timers. */
 
+import { NS_PER_S, NS_PER_US } from '../../../core/time.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
-import { CLOCK, NS_PER_S, NS_PER_US, SENT_BY, SIG, TICK_NS } from '../abi/constants.ts';
+import { CLOCK, SENT_BY, SIG, TICK_NS } from '../abi/constants.ts';
 import { ints, longs, padded } from '../abi/words.ts';
 import { TimerFd } from '../descriptions/events.ts';
 import { type Deadline, EPOCH_S, isWallClock, timeBytes } from '../guest/clock.ts';

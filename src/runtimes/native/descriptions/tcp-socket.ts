@@ -1,9 +1,11 @@
 /** A TCP socket of a guest: the states, errors and options that Linux gives a connection. */
+
+import { NS_PER_S } from '../../../core/time.ts';
 import { Errno } from '../../../sim/kernel/errno.ts';
 import type { SocketAddress } from '../../../sim/kernel/net/addresses.ts';
 import type { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import { LOW_WATER_BYTES_MAX } from '../../../sim/kernel/net/tcp.ts';
-import { NS_PER_S, POLL } from '../abi/constants.ts';
+import { POLL } from '../abi/constants.ts';
 import { ConnectionSocket } from './connection-socket.ts';
 import { FAMILY, OPTION, SHUT } from './socket.ts';
 import { AGAIN, END_OF_DATA } from './stream.ts';

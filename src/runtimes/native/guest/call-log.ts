@@ -1,7 +1,7 @@
 /** Writes each system call to the file that `FAULTLINE_SYSCALL_LOG` names. A debugger cannot attach. */
 import { appendFileSync } from 'node:fs';
+import { NS_PER_S } from '../../../core/time.ts';
 import { attempt, Errno } from '../../../sim/kernel/errno.ts';
-import { NS_PER_S } from '../abi/constants.ts';
 import { nameOfCall } from '../abi/system-calls.ts';
 import { readLong } from '../abi/words.ts';
 import type { Span } from '../tracer/guest-memory.ts';

@@ -2,10 +2,12 @@
  * The clocks that the guests of a machine read. System calls take time, so within a turn the guests are a
  * little ahead of the world.
  */
+
+import { NS_PER_MS, NS_PER_S } from '../../../core/time.ts';
 import type { SimEvent } from '../../../sim/event-queue.ts';
 import { Clock, type Process } from '../../../sim/process.ts';
 import type { SimWorld } from '../../../sim/world.ts';
-import { CLOCK, NS_PER_MS, NS_PER_S } from '../abi/constants.ts';
+import { CLOCK } from '../abi/constants.ts';
 import { longs } from '../abi/words.ts';
 
 export const EPOCH_S: number = Clock.EPOCH_MS / 1000;

@@ -4,8 +4,8 @@
  * takes no time, so without a delay the workers of an application on SQLite would almost never race.
  */
 import type { Random } from '../../../core/random.ts';
+import { NS_PER_MS } from '../../../core/time.ts';
 import type { Entry } from '../../../sim/directory.ts';
-import { NS_PER_MS } from '../abi/constants.ts';
 import { Blocked } from './outcome.ts';
 import type { Thread } from './thread.ts';
 

@@ -1,7 +1,8 @@
 /** The directories `/proc` and `/sys`. They describe the simulated machine, and nothing of the host. */
 import { hash3, hashString } from '../../../core/random.ts';
+import { NS_PER_S } from '../../../core/time.ts';
 import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
-import { KERNEL, NS_PER_S, TICK_NS } from '../abi/constants.ts';
+import { KERNEL, TICK_NS } from '../abi/constants.ts';
 import { ints } from '../abi/words.ts';
 import { EPOCH_S } from './clock.ts';
 import { interfacesOf } from './interfaces.ts';

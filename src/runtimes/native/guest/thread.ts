@@ -1,6 +1,7 @@
 /** A thread of a guest: its real thread, and the system call that it waits in. */
+
+import { NS_PER_MS, NS_PER_US } from '../../../core/time.ts';
 import type { SimEvent } from '../../../sim/event-queue.ts';
-import { NS_PER_MS, NS_PER_US } from '../abi/constants.ts';
 import type { GuestMemory } from '../tracer/guest-memory.ts';
 import type { Registers } from '../tracer/registers.ts';
 import type { Argument } from '../tracer/shared-area.ts';

@@ -1,6 +1,7 @@
 /** The memory of a guest. A bad address fails with `EFAULT`. */
+
+import { NS_PER_S } from '../../../core/time.ts';
 import { fail } from '../../../sim/kernel/errno.ts';
-import { NS_PER_S } from '../abi/constants.ts';
 import { PAGE_BYTES, readLong } from '../abi/words.ts';
 import type { Addon } from './addon.ts';
 

@@ -1,7 +1,8 @@
 /** What all guests of this thread share: the addon, a memory area, a CPU and a timer. */
 import { getSystemErrorName } from 'node:util';
 import { BadInputError } from '../../../core/errors.ts';
-import { CLOCK, NS_PER_MS, SIG, SIGSET_BYTES } from '../abi/constants.ts';
+import { NS_PER_MS } from '../../../core/time.ts';
+import { CLOCK, SIG, SIGSET_BYTES } from '../abi/constants.ts';
 import { numberOfCall } from '../abi/system-calls.ts';
 import { cString, ints, longs, padded } from '../abi/words.ts';
 import { type Addon, loadAddon, type Word } from './addon.ts';
