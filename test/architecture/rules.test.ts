@@ -13,7 +13,7 @@ import { printing } from './printing.ts';
 import { formatViolation, Project, type Rule } from './project.ts';
 import { quotes } from './quotes.ts';
 import { targetKinds } from './target-kinds.ts';
-import { brokenLinks, machineTexts } from './texts.ts';
+import { brokenAnchors, brokenLinks, machineTexts } from './texts.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -290,6 +290,14 @@ describe('texts', () => {
     expect(violationsOf(machineTexts, { a: `the network${directory}, $${ofVariable}, ${ofDot}` })).toEqual(
       [],
     );
+  });
+
+  it('link only to headings that exist', () => {
+    const page = '# B\n## `replay --on`\n## B\n```yaml\n# comment\n```\n[top](#b)';
+    const linking = (text: string) => ({ 'a.md': text, 'docs/b.md': page });
+    expect(violationsOf(brokenAnchors, linking('[x](docs/b.md#replay---on) [y](docs/b.md#b-1)'))).toEqual([]);
+    expectViolation(brokenAnchors, linking('[x](docs/b.md#comment)'), 'a.md:1 links to docs/b.md#comment');
+    expectViolation(brokenAnchors, linking('[x](#b)'), 'a.md:1 links to a.md#b');
   });
 
   it('have no broken links', () => {

@@ -61,3 +61,39 @@ export function brokenLinks(project: Project): Violation[] {
       ),
     );
 }
+
+const SECTION_LINK = /\]\(([\w./-]+\.md)?#([^)\s]+)\)/g;
+
+/** The anchors that GitHub gives to a page's headings. A repeated heading gets a number. */
+function anchors({ text }: Source): string[] {
+  const headings = [...text.replace(/^```.*?^```/gms, '').matchAll(/^#+ (.*)/gm)];
+  const slugs = headings.map(([, title]) =>
+    title!
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+  return slugs.map((slug, i) => {
+    const earlier = slugs.slice(0, i).filter((each) => each === slug).length;
+    return earlier === 0 ? slug : `${slug}-${earlier}`;
+  });
+}
+
+/** Links to a section that its page does not have. */
+export function brokenAnchors(project: Project): Violation[] {
+  const pages = project.all.filter((source) => source.path.endsWith('.md'));
+  const known = new Set(pages.flatMap((page) => anchors(page).map((anchor) => `${page.path}#${anchor}`)));
+  return pages.flatMap(({ path: file, lines }) =>
+    lines.flatMap((text, i) =>
+      [...text.matchAll(SECTION_LINK)]
+        .map(([, page, anchor]) => `${page ? path.posix.join(file, '..', page) : file}#${anchor}`)
+        .filter((target) => !known.has(target))
+        .map((target) => ({
+          file,
+          line: i + 1,
+          problem: `links to ${target}, which is not a heading`,
+          fix: 'Correct the link',
+        })),
+    ),
+  );
+}

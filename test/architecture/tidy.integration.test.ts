@@ -17,7 +17,7 @@ import { printing } from './printing.ts';
 import { formatViolation, Project, type Rule } from './project.ts';
 import { quotes } from './quotes.ts';
 import { targetKinds } from './target-kinds.ts';
-import { brokenLinks, machineTexts } from './texts.ts';
+import { brokenAnchors, brokenLinks, machineTexts } from './texts.ts';
 
 let project = Project.read(fileURLToPath(new URL('../..', import.meta.url)));
 
@@ -41,6 +41,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   'no text names a machine or a registry': machineTexts,
   'the lock file is whole': lockFile,
   'links between pages lead somewhere': brokenLinks,
+  'links to sections lead to a heading': brokenAnchors,
   'pages quote code as it stands': quotes,
 };
 
