@@ -1,6 +1,6 @@
 /**
  * Published bugs in third-party libraries: whether faultline can reach them, whether its default soak finds
- * them, and whether their fixes pass. Linux only. docs/performance.md describes the method and the variables.
+ * them, and whether their fixes pass. Linux only. docs/reference/benchmarks.md describes the method.
  */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * `npm run mutants`: how many bugs does a soak find that knows nothing about them? Each planted bug or mutant
  * gets `soak TARGET --workload all` with default options and a fixed CPU budget, once with the target's
  * invariants and once without. Results are stored as they come, so an interrupted benchmark resumes.
- * docs/performance.md has the method and the figures.
+ * docs/reference/benchmarks.md has the method.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
