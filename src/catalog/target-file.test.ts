@@ -150,7 +150,9 @@ it('a description sets the number of keys, and whether a queue may deliver twice
 });
 
 it('loads every example of the reference', async () => {
-  const page = readFileSync(new URL('../../docs/reference/client-descriptions.md', import.meta.url), 'utf8');
+  const page = ['client-descriptions', 'http-clients', 'target-files']
+    .map((name) => readFileSync(new URL(`../../docs/reference/${name}.md`, import.meta.url), 'utf8'))
+    .join('\n');
   const examples = [...page.matchAll(/```yaml\n(.*?)```/gs)]
     .map(([, text]) => text)
     .filter((text) => /^clients:/m.test(text));

@@ -1,4 +1,4 @@
-/** A server target as plain data, as a YAML file has it. See docs/reference/client-descriptions.md. */
+/** A server target as plain data, as a YAML file has it. See docs/reference/target-files.md. */
 import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { ClientDescription } from './client-description.ts';
 import type { ClientCommand, Installation, ServerCommand, ServerRole } from './server-target.ts';

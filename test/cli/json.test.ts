@@ -1,10 +1,12 @@
-/** docs/reference/json.md documents exactly the fields that the commands print. */
+/** docs/reference/json.md and json-commands.md document exactly the fields that the commands print. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 
-const PAGE = readFileSync(new URL('../../docs/reference/json.md', import.meta.url), 'utf8');
+const PAGE = ['json', 'json-commands']
+  .map((name) => readFileSync(new URL(`../../docs/reference/${name}.md`, import.meta.url), 'utf8'))
+  .join('\n');
 const STALE = [
   '{"type":"invoke","process":0,"f":"write","value":1,"time":1}',
   '{"type":"ok","process":0,"f":"write","value":1,"time":2}',

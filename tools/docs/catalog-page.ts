@@ -30,7 +30,7 @@ const NEMESES = `A nemesis takes its *targets* from \`--nemesis-targets\`, and i
 
 const CHECKERS = `Each checker is listed with the anomalies that it reports. A cycle that involves
 process order or real-time order has the suffix \`-process\` or \`-realtime\`. With default options,
-[a longer recovery period](search.md#slow-recovery) may remove those that are marked *curable*.`;
+[a longer recovery period](liveness.md#slow-recovery) may remove those that are marked *curable*.`;
 const ORDER_SUFFIX = /-(process|realtime)$/;
 
 /** Where readers look for what several plug-ins share. Otherwise the first by name states it. */
