@@ -13,6 +13,7 @@ const MESSAGE_CHARS_MAX = 600;
 /** Progress (` Container x Started`) and warnings, which precede an error on standard error. */
 const NOISE = /^\s+(Container|Network|Volume|Image|Service) |^time=".*level=(warning|info)|^WARN\[|^\s*$/;
 
+/** Not execa: loading it takes about 0.1 s, and every process that loads a Compose target runs Compose. */
 const execFileAsync = promisify(execFile);
 
 async function outputOf(program: string, args: readonly string[]): Promise<string | undefined> {

@@ -25,6 +25,7 @@ function routingTables(): Route[] {
   try {
     // Only `ip` shows the other tables, where VPNs such as Tailscale have their routes.
     const args = ['-json', 'route', 'show', 'table', 'all'];
+    // Not execa: loading it would add about 0.1 s to the start of every run that needs a subnet.
     return routesInJson(execFileSync('ip', args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: Infinity }));
   } catch {
     return existsSync(MAIN_TABLE) ? routesInProc(readFileSync(MAIN_TABLE, 'utf8')) : [];
