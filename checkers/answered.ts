@@ -19,7 +19,7 @@ import {
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { Findings, nothingExamined, validResult } from './lib/findings.ts';
-import { booleanOption, onlyOptions } from './lib/options.ts';
+import { FLAG, optional, parseOptions } from './lib/options.ts';
 
 const NAME = 'answered';
 /** The first operations may wait for an election, and a few may block on each other. */
@@ -58,8 +58,7 @@ const plugin: CheckerPlugin = {
       'Without any fault, every operation of one function failed as unavailable or malformed (with `strict`, for any reason).',
   },
   create(options) {
-    onlyOptions(NAME, options, ['strict']);
-    return answered({ strict: booleanOption({ checker: NAME, name: 'strict', options, fallback: false }) });
+    return answered(parseOptions(NAME, options, { strict: optional(FLAG, false) }));
   },
 };
 export default plugin;

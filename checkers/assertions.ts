@@ -20,7 +20,7 @@ import {
   withExamined,
 } from '../src/index.ts';
 import { formatValue, nothingExamined } from './lib/findings.ts';
-import { onlyOptions } from './lib/options.ts';
+import { parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'assertions';
@@ -46,7 +46,7 @@ const plugin: CheckerPlugin = {
     'unreachable-reached': 'An unreachable assertion was reached.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return assertions();
   },
 };

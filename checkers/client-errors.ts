@@ -29,7 +29,7 @@ import {
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { nothingExamined } from './lib/findings.ts';
-import { booleanOption, onlyOptions, positiveOption } from './lib/options.ts';
+import { FLAG, optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'client-errors';
@@ -75,16 +75,11 @@ const plugin: CheckerPlugin = {
       'Without any fault, an operation ended with an error that its client does not declare.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['strict', 'recoveryMs']);
-    return clientErrors({
-      strict: booleanOption({ checker: NAME, name: 'strict', options, fallback: true }),
-      recoveryMs: positiveOption({
-        checker: NAME,
-        name: 'recoveryMs',
-        options,
-        fallback: DEFAULT_BOUND_MS,
-      }),
+    const parsed = parseOptions(NAME, options, {
+      strict: optional(FLAG, true),
+      recoveryMs: optional(POSITIVE, DEFAULT_BOUND_MS),
     });
+    return clientErrors(parsed);
   },
 };
 export default plugin;

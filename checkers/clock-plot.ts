@@ -22,7 +22,7 @@ import {
   withExamined,
 } from '../src/index.ts';
 import { Findings, unknownResult, validResult } from './lib/findings.ts';
-import { onlyOptions, positiveOption } from './lib/options.ts';
+import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';
 
 const NAME = 'clock-plot';
@@ -54,11 +54,7 @@ const plugin: CheckerPlugin = {
     'clock-not-healed': 'The clock of a node was still off when it was measured after the last heal.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['toleranceMs']);
-    const fallback = TOLERANCE_MS;
-    return clockPlot({
-      toleranceMs: positiveOption({ checker: NAME, name: 'toleranceMs', options, fallback }),
-    });
+    return clockPlot(parseOptions(NAME, options, { toleranceMs: optional(POSITIVE, TOLERANCE_MS) }));
   },
 };
 export default plugin;

@@ -29,7 +29,7 @@ import {
   validResult,
   withSkippedResponses,
 } from './lib/findings.ts';
-import { onlyOptions } from './lib/options.ts';
+import { parseOptions } from './lib/options.ts';
 import { subsetSumsOf } from './lib/subset-sum.ts';
 import { counted } from './lib/wording.ts';
 
@@ -62,7 +62,7 @@ const plugin: CheckerPlugin = {
     'wrong-sum': 'A final read is not the sum of the acknowledged adds and any of the indeterminate ones.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return convergence();
   },
 };

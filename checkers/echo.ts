@@ -16,7 +16,7 @@ import {
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { Findings, formatValue, validResult } from './lib/findings.ts';
-import { onlyOptions } from './lib/options.ts';
+import { parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'echo';
@@ -38,7 +38,7 @@ const plugin: CheckerPlugin = {
     'no-echo': 'An echo failed or timed out in a run with no faults but partitions.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return echo();
   },
   suggest(history) {

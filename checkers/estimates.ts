@@ -22,7 +22,7 @@ import {
 import { describeOp } from './lib/describe-op.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
-import { onlyOptions, positiveOption } from './lib/options.ts';
+import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'estimates';
@@ -62,13 +62,11 @@ const plugin: CheckerPlugin = {
     'too-high': 'An estimate exceeded the attempted count by more than the error bound.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['countRatio', 'distinctRatio']);
-    const ratio = (name: string, fallback: number) =>
-      positiveOption({ checker: NAME, name, options, fallback });
-    return estimates({
-      countRatio: ratio('countRatio', COUNT_RATIO),
-      distinctRatio: ratio('distinctRatio', DISTINCT_RATIO),
+    const parsed = parseOptions(NAME, options, {
+      countRatio: optional(POSITIVE, COUNT_RATIO),
+      distinctRatio: optional(POSITIVE, DISTINCT_RATIO),
     });
+    return estimates(parsed);
   },
 };
 export default plugin;

@@ -37,7 +37,7 @@ import {
   unknownResult,
   withSkippedResponses,
 } from './lib/findings.ts';
-import { onlyOptions, positiveOption } from './lib/options.ts';
+import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { PerSecond } from './lib/per-second.ts';
 import { countStalled } from './lib/stalled-queries.ts';
 import { counted } from './lib/wording.ts';
@@ -87,10 +87,7 @@ const plugin: CheckerPlugin = {
     'urgent-turned-away': 'High-priority requests were shed more often than others.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['vainRatio']);
-    return goodput({
-      vainRatio: positiveOption({ checker: NAME, name: 'vainRatio', options, fallback: WASTED_RATIO }),
-    });
+    return goodput(parseOptions(NAME, options, { vainRatio: optional(POSITIVE, WASTED_RATIO) }));
   },
   suggest: (history) => {
     const fs = clientFs(history);

@@ -30,7 +30,7 @@ import { describeOp } from './lib/describe-op.ts';
 import { type Replacement, replacementsIn } from './lib/dropped-requests.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
-import { onlyOptions, positiveOption } from './lib/options.ts';
+import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'graceful-shutdown';
@@ -98,11 +98,11 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['sendMs', 'graceMs']);
-    return gracefulShutdown({
-      sendMs: positiveOption({ checker: NAME, name: 'sendMs', options, fallback: SEND_MS }),
-      graceMs: positiveOption({ checker: NAME, name: 'graceMs', options, fallback: GRACE_MS }),
+    const parsed = parseOptions(NAME, options, {
+      sendMs: optional(POSITIVE, SEND_MS),
+      graceMs: optional(POSITIVE, GRACE_MS),
     });
+    return gracefulShutdown(parsed);
   },
 };
 export default plugin;

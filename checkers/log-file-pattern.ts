@@ -17,7 +17,7 @@ import {
   TRAITS,
 } from '../src/index.ts';
 import { Findings, nothingExamined, validResult } from './lib/findings.ts';
-import { onlyOptions, textOption } from './lib/options.ts';
+import { optional, parseOptions, TEXT } from './lib/options.ts';
 import { counted, msOf } from './lib/wording.ts';
 
 const NAME = 'log-file-pattern';
@@ -66,9 +66,10 @@ const plugin: CheckerPlugin = {
     'log-pattern': 'A node logged a line that matches the pattern.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['pattern', 'ignore']);
-    const pattern = textOption({ checker: NAME, name: 'pattern', options, fallback: PATTERN });
-    const ignore = textOption({ checker: NAME, name: 'ignore', options, fallback: '' });
+    const { pattern, ignore } = parseOptions(NAME, options, {
+      pattern: optional(TEXT, PATTERN),
+      ignore: optional(TEXT, ''),
+    });
     return logFilePattern({ pattern, ...(ignore === '' ? {} : { ignore }) });
   },
 };

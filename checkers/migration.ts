@@ -17,7 +17,7 @@ import {
 import { clientFs } from './lib/client-ops.ts';
 import { Findings, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
-import { onlyOptions } from './lib/options.ts';
+import { parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 import { observationOf } from './rollout/index.ts';
 
@@ -47,7 +47,7 @@ const plugin: CheckerPlugin = {
     'version-gone': 'An older version was served after a migration was reported complete.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return migration();
   },
   suggest: (history) => (clientFs(history).has('migrate') ? {} : undefined),

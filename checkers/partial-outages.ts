@@ -27,7 +27,7 @@ import {
   withSlowStart,
 } from '../src/index.ts';
 import { nothingExamined, unknownResult, validResult } from './lib/findings.ts';
-import { onlyOptions, positiveOption } from './lib/options.ts';
+import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { witnessOf } from './lib/outage-wording.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';
 
@@ -58,10 +58,7 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['boundMs']);
-    return partialOutages({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: DEFAULT_BOUND_MS }),
-    });
+    return partialOutages(parseOptions(NAME, options, { boundMs: optional(POSITIVE, DEFAULT_BOUND_MS) }));
   },
 };
 export default plugin;

@@ -14,7 +14,7 @@ import {
   TYPE,
   withExamined,
 } from '../src/index.ts';
-import { onlyOptions } from './lib/options.ts';
+import { parseOptions } from './lib/options.ts';
 import { counted, listed, msOf } from './lib/wording.ts';
 
 const NAME = 'stats';
@@ -42,7 +42,7 @@ const plugin: CheckerPlugin = {
   summary: 'counts, rates and latencies of operations; every function must have succeeded at least once',
   anomalies: {},
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return stats();
   },
 };

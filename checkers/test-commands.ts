@@ -18,7 +18,7 @@ import {
   TRAITS,
 } from '../src/index.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from './lib/findings.ts';
-import { onlyOptions } from './lib/options.ts';
+import { parseOptions } from './lib/options.ts';
 import { counted, listed as inWords } from './lib/wording.ts';
 
 const NAME = 'test-commands';
@@ -46,7 +46,7 @@ const plugin: CheckerPlugin = {
   summary: 'every test command that was not killed exits with code 0',
   anomalies: { 'command-failed': 'A test command exited with a non-zero code.' },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return testCommands();
   },
 };

@@ -15,7 +15,7 @@ import {
 import { eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { Findings, unknownResult, validResult } from './lib/findings.ts';
-import { onlyOptions, optionalPositiveOption } from './lib/options.ts';
+import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import type { QuantilesMs } from './lib/quantiles.ts';
 import { setFull } from './set-full/index.ts';
 
@@ -50,10 +50,12 @@ const plugin: CheckerPlugin = {
     'high-latency': 'The median or the greatest stable latency exceeds its limit.',
   },
   create(options) {
-    const names = ['availability', 'medianLatencyMs', 'maxLatencyMs'];
-    onlyOptions(NAME, options, names);
-    const entries = names.map((name) => [name, optionalPositiveOption({ checker: NAME, name, options })]);
-    return thresholds(Object.fromEntries(entries));
+    const parsed = parseOptions(NAME, options, {
+      availability: optional(POSITIVE),
+      medianLatencyMs: optional(POSITIVE),
+      maxLatencyMs: optional(POSITIVE),
+    });
+    return thresholds(parsed);
   },
   measuresDurations: (options) => 'medianLatencyMs' in options || 'maxLatencyMs' in options,
 };

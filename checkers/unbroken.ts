@@ -19,7 +19,7 @@ import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
-import { namesOption, onlyOptions, positiveOption } from './lib/options.ts';
+import { NAMES, optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted, listed } from './lib/wording.ts';
 
 const NAME = 'unbroken';
@@ -51,11 +51,11 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['faults', 'graceMs']);
-    return unbroken({
-      faults: namesOption({ checker: NAME, name: 'faults', options, fallback: [] }),
-      graceMs: positiveOption({ checker: NAME, name: 'graceMs', options, fallback: GRACE_MS }),
+    const { faults = [], graceMs } = parseOptions(NAME, options, {
+      faults: optional(NAMES),
+      graceMs: optional(POSITIVE, GRACE_MS),
     });
+    return unbroken({ faults, graceMs });
   },
 };
 export default plugin;

@@ -21,7 +21,7 @@ import {
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { validResult } from './lib/findings.ts';
-import { booleanOption, onlyOptions } from './lib/options.ts';
+import { FLAG, optional, parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'unhandled-exceptions';
@@ -54,9 +54,7 @@ const plugin: CheckerPlugin = {
     'unhandled-exception': 'Operations ended with an error that is not one of the known operation errors.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['strict']);
-    const strict = booleanOption({ checker: NAME, name: 'strict', options, fallback: false });
-    return unhandledExceptions({ strict });
+    return unhandledExceptions(parseOptions(NAME, options, { strict: optional(FLAG, false) }));
   },
 };
 export default plugin;

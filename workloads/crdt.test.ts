@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import crdt, { crdtTypeOf } from './crdt.ts';
+import { crdtTypeOf } from '../checkers/crdt/types.ts';
+import crdt from './crdt.ts';
 import { type GeoBug, GeoStore } from './testing/geo-store.ts';
 import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-workload.ts';
 

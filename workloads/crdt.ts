@@ -10,7 +10,8 @@
  * - A counter gets large random amounts, and is replaced after a few indeterminate updates, so that its final
  *   value identifies the updates that it includes.
  */
-import { CRDT_TYPES, type CrdtType, crdt } from '../checkers/crdt/index.ts';
+import { CRDT_TYPES, crdt } from '../checkers/crdt/index.ts';
+import { crdtTypeOf } from '../checkers/crdt/types.ts';
 import {
   type Asked,
   type Context,
@@ -40,13 +41,6 @@ const REMOVE_RATIO = 0.5;
 /** The fraction of adds to an OR-set that re-add a recent element. */
 const READD_RATIO = 0.3;
 const RECENT_MAX = 10;
-
-/** The type of a key: `or-set-1` is an OR-set. Targets derive the type in the same way. */
-export function crdtTypeOf(key: Key | undefined): CrdtType {
-  const type = CRDT_TYPES.find((each) => String(key).startsWith(`${each}-`));
-  if (type === undefined) throw new RangeError(`the key ${key} names no replicated data type`);
-  return type;
-}
 
 function keysOf({ keyCount }: WorkloadOptions): Key[] {
   const types = CRDT_TYPES.length;

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
-import sequence, { insertionIndexOf } from './sequence.ts';
+import sequence from './sequence.ts';
+import { insertionIndexOf } from './shared/sequence-positions.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** One list for all replicas. In the faulty variant, every second reader sees it reversed. */

@@ -18,18 +18,13 @@ import {
   type WorkloadOptions,
 } from '../src/index.ts';
 import { convergenceS, finalRounds } from './shared/final-rounds.ts';
+import { POSITIONS } from './shared/sequence-positions.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 2;
 const READ_RATIO = 0.4;
 /** Above this length, removes outnumber adds. */
 const SHORT = 30;
-const POSITIONS = 8;
-
-/** The index at which the element is inserted. In a shorter list it is appended. */
-export function insertionIndexOf(element: number): number {
-  return element % POSITIONS;
-}
 
 function keysOf({ keyCount }: WorkloadOptions): number[] {
   return Array.from({ length: keyCount > 0 ? keyCount : KEYS }, (_, key) => key);

@@ -30,7 +30,7 @@ import {
   withoutAbandoned,
   withSlowStart,
 } from '../../src/index.ts';
-import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted, msOf, unhealed } from '../lib/wording.ts';
 import { recoveryAnomaly, stallAnomaly } from './anomalies.ts';
 
@@ -70,10 +70,7 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['boundMs']);
-    return availability({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: DEFAULT_BOUND_MS }),
-    });
+    return availability(parseOptions(NAME, options, { boundMs: optional(POSITIVE, DEFAULT_BOUND_MS) }));
   },
 };
 export default plugin;

@@ -20,7 +20,7 @@ import {
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { KnownChanges } from '../lib/revisions/known-changes.ts';
 import { isMalformed, operationsOf } from '../lib/revisions/operations.ts';
 import { checkRealTime } from '../lib/revisions/real-time.ts';
@@ -60,7 +60,7 @@ const plugin: CheckerPlugin = {
     'revision-order': 'A change has an earlier revision than one that was seen before it began.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return backup();
   },
   suggest: (history) => (clientFs(history).has('backup') ? {} : undefined),

@@ -16,7 +16,7 @@ import {
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { nothingExamined, unknownResult, validResult, withSkippedResponses } from '../lib/findings.ts';
-import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../lib/options.ts';
+import { FLAG, NAMES, NUMBER, optional, parseOptions } from '../lib/options.ts';
 import { ANOMALY_TRAITS, type BankOptions, ReadChecker } from './read-checker.ts';
 
 const NAME = 'bank';
@@ -44,14 +44,12 @@ const plugin: CheckerPlugin = {
     'unexpected-account': 'A read shows an account that does not exist.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['total', 'accounts', 'negativeBalances']);
-    const total = optionalNumberOption({ checker: NAME, name: 'total', options });
-    const accounts = namesOption({ checker: NAME, name: 'accounts', options, fallback: [] });
-    return bank({
-      ...(total === undefined ? {} : { total }),
-      ...(accounts.length === 0 ? {} : { accounts }),
-      negativeBalances: booleanOption({ checker: NAME, name: 'negativeBalances', options, fallback: false }),
+    const parsed = parseOptions(NAME, options, {
+      total: optional(NUMBER),
+      accounts: optional(NAMES),
+      negativeBalances: optional(FLAG, false),
     });
+    return bank(parsed);
   },
   suggest(history) {
     const fs = clientFs(history);

@@ -20,7 +20,7 @@ import {
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { ReadChecker } from './read-checker.ts';
 
@@ -43,7 +43,7 @@ const plugin: CheckerPlugin = {
     'unwritten-value': 'A read shows a value whose write failed or had not been invoked.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return causalReverse();
   },
   suggest(history) {

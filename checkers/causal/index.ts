@@ -24,7 +24,7 @@ import {
   type History,
   TRAITS,
 } from '../../src/index.ts';
-import { choiceOption, onlyOptions } from '../lib/options.ts';
+import { oneOf, optional, parseOptions } from '../lib/options.ts';
 import { type Analysis, analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
 import { causalCommitOrder } from '../lib/weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
@@ -75,10 +75,7 @@ const plugin: CheckerPlugin = {
     'happens-before-cycle': 'A session read values that no order of its causal past explains together.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['level']);
-    return causal({
-      level: choiceOption({ checker: NAME, name: 'level', options, fallback: 'ccv', among: LEVELS }),
-    });
+    return causal(parseOptions(NAME, options, { level: optional(oneOf(LEVELS), 'ccv') }));
   },
   suggest: (history, known: Pick<CheckContext, 'realtime'> = {}) =>
     looksLikeSessions(history, known) ? {} : undefined,

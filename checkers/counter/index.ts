@@ -28,7 +28,7 @@ import { clientFs } from '../lib/client-ops.ts';
 import { withExcused } from '../lib/excused.ts';
 import { nothingExamined, unknownResult, validResult, withSkippedResponses } from '../lib/findings.ts';
 import { startsAboveZero } from '../lib/increments.ts';
-import { booleanOption, choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, INDEX, oneOf, optional, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { changeOf, inputErrorIn } from './changes.ts';
 import { impossibleIntervals } from './compare-reads.ts';
@@ -90,11 +90,11 @@ const plugin: CheckerPlugin = {
       'No combination of adds leads from an earlier value to the value read; only with the option `compareReads`.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['reads', 'fromIndex', 'compareReads']);
-    const reads = choiceOption({ checker: NAME, name: 'reads', options, fallback: 'every', among: READS });
-    const fromIndex =
-      options.fromIndex === 0 ? 0 : integerOption({ checker: NAME, name: 'fromIndex', options, fallback: 0 });
-    const compareReads = booleanOption({ checker: NAME, name: 'compareReads', options, fallback: false });
+    const { reads, fromIndex, compareReads } = parseOptions(NAME, options, {
+      reads: optional(oneOf(READS), 'every'),
+      fromIndex: optional(INDEX, 0),
+      compareReads: optional(FLAG),
+    });
     return counter({ reads, ...(fromIndex > 0 && { fromIndex }), ...(compareReads && { compareReads }) });
   },
   suggest(history, { finalReadsFrom } = {}) {

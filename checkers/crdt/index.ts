@@ -34,7 +34,7 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, withSkippedResponses } from '../lib/findings.ts';
-import { choiceOption, onlyOptions, positiveOption } from '../lib/options.ts';
+import { oneOf, optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { conclusion } from './conclusion.ts';
 import { isOfReplicas } from './suggestion.ts';
 import { Sweep } from './sweep.ts';
@@ -98,13 +98,11 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['type', 'convergenceMs']);
-    const fallback = CONVERGENCE_MS;
-    const convergenceMs = positiveOption({ checker: NAME, name: 'convergenceMs', options, fallback });
-    if (options.type === undefined) return crdt({ convergenceMs });
-    const [first] = CRDT_TYPES;
-    const type = choiceOption({ checker: NAME, name: 'type', options, fallback: first, among: CRDT_TYPES });
-    return crdt({ type, convergenceMs });
+    const parsed = parseOptions(NAME, options, {
+      type: optional(oneOf(CRDT_TYPES)),
+      convergenceMs: optional(POSITIVE, CONVERGENCE_MS),
+    });
+    return crdt(parsed);
   },
   suggest: (history, known) => (known?.realtime !== false && isOfReplicas(history) ? {} : undefined),
 };

@@ -15,6 +15,13 @@ export const CRDT_TYPES = [
 export type CrdtType = (typeof CRDT_TYPES)[number];
 export type TypeOfKey = (key: Key | undefined) => CrdtType;
 
+/** The type of a key of the `crdt` workload: `or-set-1` is an OR-set. Targets derive it in the same way. */
+export function crdtTypeOf(key: Key | undefined): CrdtType {
+  const type = CRDT_TYPES.find((each) => String(key).startsWith(`${each}-`));
+  if (type === undefined) throw new RangeError(`the key ${key} names no replicated data type`);
+  return type;
+}
+
 /** The update functions of each type. */
 export const UPDATES: Readonly<Record<CrdtType, readonly string[]>> = {
   'g-counter': ['increment'],

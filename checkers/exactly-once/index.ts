@@ -32,7 +32,7 @@ import { clientFs } from '../lib/client-ops.ts';
 import { keyPrefix } from '../lib/describe-op.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, optional, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { isMalformed } from './entries.ts';
 import { LedgerChecker } from './ledger-checker.ts';
@@ -78,10 +78,7 @@ const plugin: CheckerPlugin = {
     'stale-effect': 'An effect was accepted with an older fencing token than one before it.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['duplicates']);
-    return exactlyOnce({
-      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, fallback: false }),
-    });
+    return exactlyOnce(parseOptions(NAME, options, { duplicates: optional(FLAG, false) }));
   },
   suggest(history) {
     const fs = clientFs(history);

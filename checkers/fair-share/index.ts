@@ -25,7 +25,7 @@ import {
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { isMalformed, type Sample, type Share, samplesOf } from './samples.ts';
 
@@ -63,10 +63,7 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['boundMs']);
-    return fairShare({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: BOUND_MS }),
-    });
+    return fairShare(parseOptions(NAME, options, { boundMs: optional(POSITIVE, BOUND_MS) }));
   },
   suggest(history) {
     return clientFs(history).has('shares') ? {} : undefined;

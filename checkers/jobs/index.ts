@@ -26,7 +26,7 @@ import { clientFs } from '../lib/client-ops.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { checkLeases } from './leases.ts';
 import { OutcomeChecker } from './outcomes.ts';
@@ -97,10 +97,7 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['boundMs']);
-    return jobs({
-      boundMs: positiveOption({ checker: NAME, name: 'boundMs', options, fallback: BOUND_MS }),
-    });
+    return jobs(parseOptions(NAME, options, { boundMs: optional(POSITIVE, BOUND_MS) }));
   },
   suggest(history) {
     const fs = clientFs(history);

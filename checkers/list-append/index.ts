@@ -22,13 +22,13 @@ import {
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { findCycles } from '../lib/transactions/cycles.ts';
 import { dataEdgeCount } from '../lib/transactions/dependency-graph.ts';
 import { cycleAnomaly } from '../lib/transactions/evidence.ts';
 import { conclude, Findings, TRANSACTION_TRAITS } from '../lib/transactions/findings.ts';
-import { modelsOption } from '../lib/transactions/model-option.ts';
+import { CONSISTENCY_MODELS, modelsOption } from '../lib/transactions/model-option.ts';
 import { readTxns } from '../lib/transactions/txn-table.ts';
 import { findBadElements } from './bad-elements.ts';
 import { findDirtyUpdates } from './dirty-updates.ts';
@@ -80,8 +80,7 @@ const plugin: CheckerPlugin = {
     'lost-update': 'Several transactions read the same state of a key and then appended to it.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['consistencyModels']);
-    return listAppend({ consistencyModels: modelsOption(NAME, options) });
+    return listAppend(parseOptions(NAME, options, { consistencyModels: CONSISTENCY_MODELS }));
   },
   suggest: (history) => (looksLikeLists(history) ? {} : undefined),
 };

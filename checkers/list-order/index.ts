@@ -20,7 +20,7 @@ import {
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { parseReplicaRead } from '../lib/replica-read.ts';
 import { counted } from '../lib/wording.ts';
 import { explainCycle, explainTwice } from './explain.ts';
@@ -45,7 +45,7 @@ const plugin: CheckerPlugin = {
     'shown-twice': 'A read shows an element at two positions.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return listOrder();
   },
 };

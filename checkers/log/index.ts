@@ -15,7 +15,6 @@
  */
 
 import {
-  BadInputError,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -27,9 +26,9 @@ import {
   NS_PER_MS,
   withExamined,
 } from '../../src/index.ts';
-import { formatValue, unknownResult, validResult } from '../lib/findings.ts';
+import { unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, namesOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, optional, parseOptions, someOf } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { checkCycles } from './cycles.ts';
 import { Explainer } from './explainer.ts';
@@ -103,17 +102,14 @@ const plugin: CheckerPlugin = {
   summary: 'partitioned logs lose, duplicate and reorder no messages, and consumers see only committed ones',
   anomalies: ANOMALIES,
   create(options) {
-    onlyOptions(NAME, options, ['allow', 'pollsCommit', 'allowUnpolled']);
-    const pollsCommit = booleanOption({ checker: NAME, name: 'pollsCommit', options, fallback: false });
-    const allowUnpolled = booleanOption({ checker: NAME, name: 'allowUnpolled', options, fallback: false });
-    const flags = { pollsCommit, ...(allowUnpolled && { allowUnpolled }) };
-    if (options.allow === undefined) return log(flags);
-    const allow = namesOption({ checker: NAME, name: 'allow', options, fallback: [] });
-    const known = [...Object.keys(ANOMALIES), ALLOW_NOTHING];
-    const unknownName = allow.find((name) => !known.includes(name));
-    if (unknownName === undefined) return log({ allow, ...flags });
-    const takes = `takes names of its anomalies, or ${ALLOW_NOTHING}, not ${formatValue(unknownName)}`;
-    throw new BadInputError('bad-argument', `option "allow" of checker ${NAME} ${takes}`);
+    const parsed = parseOptions(NAME, options, {
+      allow: optional(
+        someOf([...Object.keys(ANOMALIES), ALLOW_NOTHING], `names of its anomalies, or ${ALLOW_NOTHING}`),
+      ),
+      pollsCommit: optional(FLAG, false),
+      allowUnpolled: optional(FLAG),
+    });
+    return log(parsed);
   },
   suggest: (history) => (isOfLogs(history) ? {} : undefined),
 };

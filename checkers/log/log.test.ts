@@ -223,7 +223,7 @@ describe('is unknown for', () => {
 
   it('an invalid option', () => {
     expect(() => plugin.create({ allow: ['no-such-anomaly'] })).toThrow(
-      'option "allow" of checker log takes names of its anomalies, or none, not "no-such-anomaly"',
+      'option "allow" of checker log must be names of its anomalies, or none, not "no-such-anomaly"',
     );
     expect(() => plugin.create({ allow: 7 })).toThrow(BadInputError);
     expect(plugin.create({ allow: 'G1a,duplicate' }).name).toBe('log');

@@ -23,7 +23,7 @@ import {
 import { onNode } from '../lib/describe-op.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { type Group, type GroupRead, isMalformed, type Parsed, parse, type Unwritten } from './reads.ts';
 import { isOfLongFork } from './suggestion.ts';
@@ -49,7 +49,7 @@ const plugin: CheckerPlugin = {
     'unwritten-value': 'A read shows a value whose write failed or had not been invoked.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return longFork();
   },
   suggest: (history) => (isOfLongFork(history) ? {} : undefined),

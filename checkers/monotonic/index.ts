@@ -28,7 +28,7 @@ import {
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { choiceOption, onlyOptions } from '../lib/options.ts';
+import { oneOf, optional, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { Observations, type OrderScope } from './observations.ts';
 import { isMalformed, scan } from './scan.ts';
@@ -80,11 +80,7 @@ const plugin: CheckerPlugin = {
     'lost-row': 'The last read lacks a row whose add had completed before it.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['order']);
-    const among = ORDERS;
-    return monotonic({
-      order: choiceOption({ checker: NAME, name: 'order', options, fallback: 'process', among }),
-    });
+    return monotonic(parseOptions(NAME, options, { order: optional(oneOf(ORDERS), 'process') }));
   },
   suggest: suggestedOrder,
 };

@@ -27,7 +27,7 @@ import {
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
+import { FLAG, optional, POSITIVE, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { explainOverlap } from './explain.ts';
 import { Holds, overlaps } from './holds.ts';
@@ -76,13 +76,12 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: ({ leaseMs }) => leaseMs !== undefined,
   create(options) {
-    onlyOptions(NAME, options, ['permits', 'reentrant', 'leaseMs']);
-    const leaseMs = optionalPositiveOption({ checker: NAME, name: 'leaseMs', options });
-    return mutualExclusion({
-      permits: integerOption({ checker: NAME, name: 'permits', options, fallback: 1 }),
-      reentrant: booleanOption({ checker: NAME, name: 'reentrant', options, fallback: false }),
-      ...(leaseMs === undefined ? {} : { leaseMs }),
+    const parsed = parseOptions(NAME, options, {
+      permits: optional(POSITIVE_INTEGER, 1),
+      reentrant: optional(FLAG, false),
+      leaseMs: optional(POSITIVE),
     });
+    return mutualExclusion(parsed);
   },
   suggest(history) {
     const fs = clientFs(history);

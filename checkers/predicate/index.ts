@@ -34,10 +34,10 @@ import {
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { conclude, Findings, TRANSACTION_TRAITS } from '../lib/transactions/findings.ts';
-import { modelsOption } from '../lib/transactions/model-option.ts';
+import { CONSISTENCY_MODELS, modelsOption } from '../lib/transactions/model-option.ts';
 import { readTxns, type TxnTable } from '../lib/transactions/txn-table.ts';
 import { findBadRecords } from './bad-records.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
@@ -109,8 +109,7 @@ const plugin: CheckerPlugin = {
     phantom: 'Two reads of a predicate in one transaction differ, and it changed nothing between them.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['consistencyModels']);
-    return predicate({ consistencyModels: modelsOption(NAME, options) });
+    return predicate(parseOptions(NAME, options, { consistencyModels: CONSISTENCY_MODELS }));
   },
   suggest: (history) => (looksLikePredicates(history) ? {} : undefined),
 };

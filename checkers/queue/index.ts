@@ -21,7 +21,7 @@ import {
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, oneOf, optional, parseOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
 import { isMalformed, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
@@ -70,17 +70,11 @@ const plugin: CheckerPlugin = {
       'A value was dequeued before one that was enqueued earlier; only with the option `order: fifo`.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['order', 'duplicates']);
-    return queue({
-      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, fallback: false }),
-      order: choiceOption({
-        checker: NAME,
-        name: 'order',
-        options,
-        fallback: 'any',
-        among: ['any', 'fifo'],
-      }),
+    const parsed = parseOptions(NAME, options, {
+      order: optional(oneOf(['any', 'fifo']), 'any'),
+      duplicates: optional(FLAG, false),
     });
+    return queue(parsed);
   },
   suggest: (history) => (isOfQueues(history) ? {} : undefined),
 };

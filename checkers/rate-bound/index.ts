@@ -27,9 +27,9 @@ import {
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
+import { FLAG, optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
-import { BOUND_FIELDS, type Bound, boundOf, type Limiter } from './bound.ts';
+import { type Bound, boundOf, type Limiter } from './bound.ts';
 import { explainDenial, explainExcessGrant, explainOverGrant } from './explain.ts';
 import { overGrants } from './over-grants.ts';
 import { plotOf } from './plot.ts';
@@ -77,14 +77,16 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, [...BOUND_FIELDS, 'exact', 'toleranceRatio']);
-    const bound = boundOption(options);
-    const toleranceRatio = optionalPositiveOption({ checker: NAME, name: 'toleranceRatio', options });
-    return rateBound({
-      ...(bound === undefined ? {} : { bound }),
-      exact: booleanOption({ checker: NAME, name: 'exact', options, fallback: false }),
-      ...(toleranceRatio === undefined ? {} : { toleranceRatio }),
+    const { ratePerS, burst, limit, windowMs, ...rest } = parseOptions(NAME, options, {
+      ratePerS: optional(POSITIVE),
+      burst: optional(POSITIVE),
+      limit: optional(POSITIVE),
+      windowMs: optional(POSITIVE),
+      exact: optional(FLAG, false),
+      toleranceRatio: optional(POSITIVE),
     });
+    const bound = boundOption({ ratePerS, burst, limit, windowMs });
+    return rateBound({ ...(bound === undefined ? {} : { bound }), ...rest });
   },
   suggest(history) {
     const fs = clientFs(history);

@@ -168,7 +168,7 @@ describe('rate-bound', () => {
     expect(plugin.suggest!(historyOf([take(0, true), take(3, true, { f: 'read' })]))).toBeUndefined();
     expect(() => plugin.create({ ratePerS: 1 })).toThrow(BadInputError);
     expect(() => plugin.create({ ratePerS: 0, burst: 1 })).toThrow(
-      /ratePerS must be a positive number, not 0/,
+      /"ratePerS" of checker rate-bound must be a positive number, not 0/,
     );
     expect(plugin.create({ limit: 1, windowMs: 1, toleranceRatio: 0.1 }).name).toBe('rate-bound');
   });

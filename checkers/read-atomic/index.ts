@@ -17,7 +17,7 @@ import {
   type History,
   TRAITS,
 } from '../../src/index.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
 import { readAtomicOrder } from '../lib/weak-isolation/read-atomic.ts';
 import {
@@ -51,7 +51,7 @@ const plugin: CheckerPlugin = {
     'fractured-read': 'A transaction saw some writes of another transaction and missed others.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return readAtomic();
   },
   suggest: (history, known: Pick<CheckContext, 'realtime'> = {}) =>

@@ -17,7 +17,7 @@ import {
   type History,
   TRAITS,
 } from '../../src/index.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
 import { readCommittedOrder } from '../lib/weak-isolation/read-committed.ts';
 import { READ_FAULT_DOCS, READ_FAULT_TRAITS } from '../lib/weak-isolation/read-faults.ts';
@@ -48,7 +48,7 @@ const plugin: CheckerPlugin = {
     'non-monotonic-read': 'A transaction read from another transaction, and then read an older value.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return readCommitted();
   },
   suggest: (history, known: Pick<CheckContext, 'realtime'> = {}) =>

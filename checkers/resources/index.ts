@@ -3,11 +3,11 @@
  * must be linearizable, unless its resource accepts a weaker promise. A list reads each record separately,
  * so it need not be a snapshot. `src/core/resources.ts` defines the operations.
  */
+
+import * as v from 'valibot';
 import {
-  BadInputError,
   type CheckContext,
   type Checker,
-  type CheckerOptions,
   type CheckerPlugin,
   type CheckResult,
   configurable,
@@ -20,7 +20,7 @@ import {
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { choiceOption, namesOption, onlyOptions } from '../lib/options.ts';
+import { NAMES_OR_NONE, oneOf, optional, parseOptions, TEXT } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { acceptLine, suspectFaults } from './advice.ts';
 import { ANOMALIES, ANOMALY_TRAITS, LAG_ANOMALIES } from './anomalies.ts';
@@ -34,6 +34,18 @@ export { allowsLag, operationsByResource, seemsCut };
 
 const NAME = 'resources';
 
+const ACCEPT = optional(
+  v.pipe(NAMES_OR_NONE, v.array(v.pipe(v.string(), v.trim(), oneOf(WEAKER_PROMISES)))),
+  [],
+);
+const EXPECTED_SHAPES = 'a list of resources, each with a name';
+/** The workload supplies the shapes, so their other fields are not validated. */
+const SHAPES = v.array(
+  v.looseObject({ name: TEXT, accept: ACCEPT }, ({ path }) => (path ? 'a string' : EXPECTED_SHAPES)),
+  EXPECTED_SHAPES,
+);
+const OPTIONS = { accept: ACCEPT, resources: optional(SHAPES, []) } as const;
+
 /** Options of `resources`. */
 export interface ResourcesOptions {
   /** What is known about each resource. One that is omitted has no upsert, and accepts only `accept`. */
@@ -45,7 +57,7 @@ export interface ResourcesOptions {
 /** Checks that each record behaves as a single copy. Throws `BadInputError` for an unknown promise. */
 export function resources(options: ResourcesOptions = {}): Checker {
   const { resources: shapes = [] } = options;
-  const common = acceptOption(options.accept);
+  const common = parseOptions(NAME, { accept: options.accept }, OPTIONS).accept;
   const described = (name: string): Resource => {
     const {
       accept = [],
@@ -71,8 +83,8 @@ const plugin: CheckerPlugin = {
   summary: 'records that are created, read, updated, deleted and listed each behave as a single copy',
   anomalies: ANOMALIES,
   create(options) {
-    onlyOptions(NAME, options, ['accept', 'resources']);
-    return resources({ accept: acceptOption(options.accept), resources: shapesOption(options) });
+    const { accept, resources: shapes } = parseOptions(NAME, options, OPTIONS);
+    return resources({ accept, resources: shapes as unknown as ResourceShape[] });
   },
   suggest(history, known) {
     if (known?.realtime === false || !clientFs(history).has('create')) return undefined;
@@ -82,26 +94,6 @@ const plugin: CheckerPlugin = {
   },
 };
 export default plugin;
-
-function acceptOption(accept: unknown): WeakerPromise[] {
-  if (Array.isArray(accept) && accept.length === 0) return [];
-  const option = { checker: NAME, name: 'accept' };
-  return namesOption({ ...option, options: { accept }, fallback: [] }).map((name) =>
-    choiceOption({
-      ...option,
-      options: { accept: name.trim() },
-      fallback: WEAKER_PROMISES[0],
-      among: WEAKER_PROMISES,
-    }),
-  );
-}
-
-function shapesOption({ resources: shapes = [] }: CheckerOptions): ResourceShape[] {
-  if (Array.isArray(shapes) && shapes.every((shape) => typeof shape?.name === 'string'))
-    return shapes.map((shape) => ({ ...shape, accept: acceptOption(shape.accept) }));
-  const message = `option "resources" of checker ${NAME} must be a list of resources, each with a name`;
-  throw new BadInputError('bad-argument', message);
-}
 
 function check(
   history: History,

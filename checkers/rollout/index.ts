@@ -23,7 +23,7 @@ import { describeOp } from '../lib/describe-op.ts';
 import { Findings, malformed, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import { ActionChecker, isActionLog, type Step } from './actions.ts';
 import { BROKEN, claimsDone, falseClaimOf, gapOf, type Observation, observationOf } from './observation.ts';
@@ -84,11 +84,7 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['convergenceMs']);
-    const fallback = CONVERGENCE_MS;
-    return rollout({
-      convergenceMs: positiveOption({ checker: NAME, name: 'convergenceMs', options, fallback }),
-    });
+    return rollout(parseOptions(NAME, options, { convergenceMs: optional(POSITIVE, CONVERGENCE_MS) }));
   },
   suggest: (history) => (clientFs(history).has('declare') ? {} : undefined),
 };

@@ -17,6 +17,7 @@
 import {
   type CheckContext,
   type Checker,
+  type CheckerOptions,
   type CheckerPlugin,
   type CheckResult,
   configurable,
@@ -25,11 +26,11 @@ import {
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, optional, parseOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { EDGE } from '../lib/transactions/edge-types.ts';
 import { conclude, Findings, TRANSACTION_TRAITS } from '../lib/transactions/findings.ts';
-import { modelsOption } from '../lib/transactions/model-option.ts';
+import { CONSISTENCY_MODELS } from '../lib/transactions/model-option.ts';
 import { readTxns } from '../lib/transactions/txn-table.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
 import { reportVersionCycles } from './cyclic-versions.ts';
@@ -67,30 +68,19 @@ interface Settings extends OrderOptions {
   readonly models: readonly string[];
 }
 
-const OPTIONS = [
-  'consistencyModels',
-  'wfrKeys',
-  'sequentialKeys',
-  'linearizableKeys',
-  'orderedKeys',
-] as const;
-
-function settingsOf(given: RwRegisterOptions): Settings {
-  const options = { ...given };
-  onlyOptions(NAME, options, OPTIONS);
-  const flag = (name: keyof OrderOptions, fallback: boolean) =>
-    booleanOption({ checker: NAME, name, options, fallback });
-  return {
-    models: modelsOption(NAME, options),
-    wfrKeys: flag('wfrKeys', true),
-    sequentialKeys: flag('sequentialKeys', false),
-    linearizableKeys: flag('linearizableKeys', false),
-    orderedKeys: flag('orderedKeys', true),
-  };
+function settingsOf(options: CheckerOptions): Settings {
+  const { consistencyModels, ...orders } = parseOptions(NAME, options, {
+    consistencyModels: CONSISTENCY_MODELS,
+    wfrKeys: optional(FLAG, true),
+    sequentialKeys: optional(FLAG, false),
+    linearizableKeys: optional(FLAG, false),
+    orderedKeys: optional(FLAG, true),
+  });
+  return { models: consistencyModels, ...orders };
 }
 
 export function rwRegister(options: RwRegisterOptions = {}): Checker {
-  const settings = settingsOf(options);
+  const settings = settingsOf({ ...options });
   return {
     name: NAME,
     anomalyTraits: { ...TRANSACTION_TRAITS, 'cyclic-versions': TRAITS.inconsistent },

@@ -27,7 +27,7 @@ import { inOrder } from '../lib/describe-op.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { integerOption, onlyOptions } from '../lib/options.ts';
+import { optional, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { isMalformed, type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';
 
@@ -73,10 +73,7 @@ const plugin: CheckerPlugin = {
     'late-run': 'Long after the last fault a run that is due has not happened.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['nodeCount']);
-    return schedules({
-      nodeCount: integerOption({ checker: NAME, name: 'nodeCount', options, fallback: 1 }),
-    });
+    return schedules(parseOptions(NAME, options, { nodeCount: optional(POSITIVE_INTEGER, 1) }));
   },
   suggest(history) {
     const fs = clientFs(history);

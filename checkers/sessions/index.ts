@@ -30,7 +30,7 @@ import {
 } from '../../src/index.ts';
 import { unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { optional, parseOptions, someOf } from '../lib/options.ts';
 import {
   Analysis,
   CAUSALITY_CYCLE_DOC,
@@ -43,7 +43,7 @@ import { isMalformed } from '../lib/weak-isolation/transactions.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { ExplicitVersions } from './explicit-versions.ts';
 import { findBroken } from './find-broken.ts';
-import { GUARANTEES, type Guarantee, guaranteesOption } from './guarantees.ts';
+import { GUARANTEES, type Guarantee } from './guarantees.ts';
 
 const NAME = 'sessions';
 
@@ -90,8 +90,7 @@ const plugin: CheckerPlugin = {
     'writes-follow-reads-violation': 'A write was seen without what its session had read before it.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['guarantees']);
-    return sessions({ guarantees: guaranteesOption(NAME, options) });
+    return sessions(parseOptions(NAME, options, { guarantees: optional(someOf(GUARANTEES), GUARANTEES) }));
   },
 };
 export default plugin;

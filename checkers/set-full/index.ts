@@ -22,7 +22,7 @@ import {
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, optional, parseOptions } from '../lib/options.ts';
 import { quantilesMs } from '../lib/quantiles.ts';
 import { isMalformed, setsOf } from '../lib/sets/set-part.ts';
 import { isOfSets } from '../lib/sets/suggestion.ts';
@@ -69,9 +69,7 @@ const plugin: CheckerPlugin = {
     duplicated: 'A read shows an element more than once.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['linearizable']);
-    const linearizable = booleanOption({ checker: NAME, name: 'linearizable', options, fallback: false });
-    return setFull({ linearizable });
+    return setFull(parseOptions(NAME, options, { linearizable: optional(FLAG, false) }));
   },
   suggest: (history) => (isOfSets(history) ? {} : undefined),
 };

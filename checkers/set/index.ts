@@ -22,7 +22,7 @@ import {
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { Findings, formatValue, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { isMalformed, type SetPart, setsOf } from '../lib/sets/set-part.ts';
 import { isOfSets } from '../lib/sets/suggestion.ts';
 import { duplicatedElement, unexpectedElement } from '../lib/sets/wrong-elements.ts';
@@ -54,7 +54,7 @@ const plugin: CheckerPlugin = {
     duplicated: 'The final read shows an element more than once.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return set();
   },
   // Broadcast is eventually consistent, which only `set-full` allows for.

@@ -21,7 +21,7 @@ import {
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { integerOption, onlyOptions } from '../lib/options.ts';
+import { optional, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 
 const NAME = 'shared-loads';
@@ -56,10 +56,7 @@ const plugin: CheckerPlugin = {
     'nothing-kept': 'Every one of many repeated reads missed the cache.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['loadsMax']);
-    return sharedLoads({
-      loadsMax: integerOption({ checker: NAME, name: 'loadsMax', options, fallback: LOADS_MAX }),
-    });
+    return sharedLoads(parseOptions(NAME, options, { loadsMax: optional(POSITIVE_INTEGER, LOADS_MAX) }));
   },
 };
 export default plugin;

@@ -30,7 +30,7 @@ import type { Settling } from '../lib/facts.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, onlyOptions, positiveOption } from '../lib/options.ts';
+import { FLAG, optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { changesOf, isMalformed } from './changes.ts';
 import { Explainer } from './explain.ts';
@@ -82,17 +82,11 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: () => true,
   create(options) {
-    onlyOptions(NAME, options, ['convergenceMs', 'fresh']);
-    const convergenceMs = positiveOption({
-      checker: NAME,
-      name: 'convergenceMs',
-      options,
-      fallback: CONVERGENCE_MS,
+    const parsed = parseOptions(NAME, options, {
+      convergenceMs: optional(POSITIVE, CONVERGENCE_MS),
+      fresh: optional(FLAG, false),
     });
-    return siblings({
-      convergenceMs,
-      fresh: booleanOption({ checker: NAME, name: 'fresh', options, fallback: false }),
-    });
+    return siblings(parsed);
   },
 };
 export default plugin;

@@ -22,7 +22,7 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
-import { integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
+import { optional, POSITIVE, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
 import { quantilesMs } from '../lib/quantiles.ts';
 import { counted } from '../lib/wording.ts';
 import { Explainer } from './explain.ts';
@@ -66,13 +66,11 @@ const plugin: CheckerPlugin = {
   },
   measuresDurations: ({ boundMs }) => boundMs !== undefined,
   create(options) {
-    onlyOptions(NAME, options, ['boundMs', 'versions']);
-    const boundMs = optionalPositiveOption({ checker: NAME, name: 'boundMs', options });
-    const versions = integerOption({ checker: NAME, name: 'versions', options, fallback: 0 });
-    return staleness({
-      ...(boundMs === undefined ? {} : { boundMs }),
-      ...(versions === 0 ? {} : { versions }),
+    const parsed = parseOptions(NAME, options, {
+      boundMs: optional(POSITIVE),
+      versions: optional(POSITIVE_INTEGER),
     });
+    return staleness(parsed);
   },
 };
 export default plugin;

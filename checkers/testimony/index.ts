@@ -14,7 +14,7 @@ import {
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, validResult } from '../lib/findings.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { contradictionsIn } from './compare.ts';
 import { type Experiment, isReport, type Report } from './report.ts';
@@ -56,7 +56,7 @@ const plugin: CheckerPlugin = {
     'no-report': 'The response to an experiment is not a report.',
   },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return testimony();
   },
 };

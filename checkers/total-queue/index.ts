@@ -29,7 +29,7 @@ import {
 import { withExcused } from '../lib/excused.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
-import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
+import { FLAG, oneOf, optional, parseOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
 import { isMalformed, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
@@ -86,17 +86,11 @@ const plugin: CheckerPlugin = {
     duplicated: 'A value was dequeued more often than it was enqueued; allowed with the option `duplicates`.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['duplicates', 'unknownDequeues']);
-    return totalQueue({
-      duplicates: booleanOption({ checker: NAME, name: 'duplicates', options, fallback: false }),
-      unknownDequeues: choiceOption({
-        checker: NAME,
-        name: 'unknownDequeues',
-        options,
-        fallback: 'may-take',
-        among: ['may-take', 'take-nothing'],
-      }),
+    const parsed = parseOptions(NAME, options, {
+      duplicates: optional(FLAG, false),
+      unknownDequeues: optional(oneOf(['may-take', 'take-nothing']), 'may-take'),
     });
+    return totalQueue(parsed);
   },
   suggest: (history) => (isOfQueues(history) ? {} : undefined),
 };

@@ -22,7 +22,7 @@ import { ElementCodes } from '../lib/element-codes.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { isIncrement } from '../lib/increments.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions } from '../lib/options.ts';
+import { parseOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
 
 const NAME = 'unique-ids';
@@ -41,7 +41,7 @@ const plugin: CheckerPlugin = {
   summary: 'generated ids are unique',
   anomalies: { 'duplicate-id': 'Two or more operations returned the same id.' },
   create(options) {
-    onlyOptions(NAME, options, []);
+    parseOptions(NAME, options, {});
     return uniqueIds();
   },
   suggest(history) {

@@ -24,7 +24,7 @@ import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
-import { onlyOptions, positiveOption } from '../lib/options.ts';
+import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { KnownChanges } from '../lib/revisions/known-changes.ts';
 import { isMalformed, type Operations, operationsOf } from '../lib/revisions/operations.ts';
 import { checkRealTime } from '../lib/revisions/real-time.ts';
@@ -85,11 +85,7 @@ const plugin: CheckerPlugin = {
     'wrong-state': 'A read shows a state that the store did not have at that revision.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['convergenceMs']);
-    const name = 'convergenceMs';
-    return watch({
-      convergenceMs: positiveOption({ checker: NAME, name, options, fallback: CONVERGENCE_MS }),
-    });
+    return watch(parseOptions(NAME, options, { convergenceMs: optional(POSITIVE, CONVERGENCE_MS) }));
   },
   suggest: (history) => (clientFs(history).has('watch') ? {} : undefined),
 };

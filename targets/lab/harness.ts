@@ -2,8 +2,8 @@
  * Runs one experiment in virtual time, with faultline's own interpreter, generators and checker. Each step
  * that a harness can get wrong is a method, which a planted bug overrides.
  */
-import { linearizable } from '../../checkers/linearizable/index.ts';
-import { CUT, type Experiment, type Report } from '../../checkers/testimony/index.ts';
+import { linearizable } from '../../checkers/linearizable/checker.ts';
+import { CUT, type Experiment, type Report } from '../../checkers/testimony/report.ts';
 import {
   type Cluster,
   type Context,

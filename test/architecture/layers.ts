@@ -120,6 +120,13 @@ const THIRD_PARTY_TARGET = /^targets\/external\//;
 const HAS_MONITORS = /^targets\/(?!external\/)[^/]+\/(index\.ts$|invariants[./])/;
 /** A target's own entry points for a real Kubernetes cluster. Like `src/host`, they construct an `Env`. */
 export const IN_PODS: RegExp = /^targets\/operator\/kubernetes\//;
+/** These files are public too. Real nodes need them, and a plug-in's public file would load valibot. */
+const PUBLIC_FOR_NODES = [
+  'checkers/crdt/types.ts',
+  'checkers/linearizable/checker.ts',
+  'checkers/testimony/report.ts',
+  'workloads/shared/sequence-positions.ts',
+];
 
 export function layering(project: Project): Violation[] {
   return project.code
@@ -227,7 +234,7 @@ function plugInProblem(file: string, target: string, project: Project): Problem 
     const fix = "Import a target's system.ts, or move the code out of invariants";
     return { problem: `imports ${target}: real nodes would load monitors`, fix };
   }
-  if (isWithinReach(file, target, project)) return undefined;
+  if (isWithinReach(file, target, project) || PUBLIC_FOR_NODES.includes(target)) return undefined;
   const fix = 'Import its public file, and export there what you need';
   return { problem: `imports ${target}, which is the inside of another plug-in`, fix };
 }

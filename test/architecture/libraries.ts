@@ -21,7 +21,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   acorn: { home: /^src\/(rca\/instrument|runtimes\/node\/loader)\//, heavy: true },
   yaml: { home: /^src\/(cli[./]|catalog\/)/, heavy: true },
   'js-yaml': { home: /^src\/cli\/init\//, heavy: true },
-  valibot: { home: /^src\//, heavy: false },
+  valibot: { home: /^(src|checkers)\//, heavy: false },
   handlebars: { home: /^reports\//, heavy: true },
   'd3-node': { home: /^reports\//, heavy: true },
   '@resvg/resvg-js': { home: /^reports\//, heavy: true },
@@ -92,6 +92,8 @@ const ON_NODES = [
   'src/deployments/docker/tunnel/relay-process.ts',
   'src/deployments/kubernetes/identify-process.ts',
 ];
+/** The files of bundled targets that a node loads by path. */
+const TARGETS_ON_NODES = /^targets\/(?!external\/)[^/]+\/(system\.ts$|bugs\/|kubernetes\/)/;
 const TOOLS = /^(vitest|vite|fast-check)(\/|$)/;
 
 export function libraries(project: Project): Violation[] {
@@ -158,14 +160,15 @@ function loadedBy(project: Project, files: readonly string[]): Source[] {
 }
 
 function loadedOnNodes(project: Project): Violation[] {
-  return loadedBy(project, ON_NODES).flatMap((source) =>
+  const programs = project.code.filter(({ isTest, path }) => !isTest && TARGETS_ON_NODES.test(path));
+  return loadedBy(project, [...ON_NODES, ...programs.map(({ path }) => path)]).flatMap((source) =>
     importsOf(source)
       .filter(({ kind, specifier }) => kind === 'value' && LIBRARIES[packageOf(specifier)]?.heavy === false)
       .map(({ specifier, line }) => ({
         file: source.path,
         line,
         problem: `loads ${specifier} on nodes, where no package is installed`,
-        fix: `Keep this file out of what ${ON_NODES.join(', ')} import`,
+        fix: `Keep this file out of what ${ON_NODES.join(', ')} and the targets' programs import`,
       })),
   );
 }

@@ -3,7 +3,8 @@
  * replicas, which receive each other's updates with a delay. Measured in a separate process, after a warm-up.
  */
 import { crdt } from '../../checkers/crdt/index.ts';
-import crdtWorkload, { crdtTypeOf } from '../../workloads/crdt.ts';
+import { crdtTypeOf } from '../../checkers/crdt/types.ts';
+import crdtWorkload from '../../workloads/crdt.ts';
 import { GeoStore } from '../../workloads/testing/geo-store.ts';
 import type { Bench } from './main.ts';
 import { CONCURRENCY, GROWTH_ABOUT, growth, type Load } from './shared/growth.ts';

@@ -2,8 +2,9 @@
  * An in-memory geo-replicated store with optional bugs. Replicas apply their own updates at once, and those
  * of each other replica later, in order. A replica's state is the set of updates that it has applied.
  */
+
+import { crdtTypeOf } from '../../checkers/crdt/types.ts';
 import type { Completion, Invocation, Key } from '../../src/index.ts';
-import { crdtTypeOf } from '../crdt.ts';
 import { type GeoUpdate, type ReplicatedObject, replicatedObject } from './replicated-objects.ts';
 
 export type GeoBug =

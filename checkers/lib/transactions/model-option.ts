@@ -1,25 +1,23 @@
 /** The option `consistencyModels`: the models that must hold; strict serializability by default. */
-import { BadInputError, type CheckerOptions } from '../../../src/index.ts';
+import * as v from 'valibot';
+import type { CheckerOptions } from '../../../src/index.ts';
+import { optional, parseOptions } from '../options.ts';
 import { MODEL_NAMES, modelName } from './consistency-models.ts';
 
-export const DEFAULT_MODELS: readonly string[] = ['strict-serializable'];
+const MODEL = v.pipe(
+  v.string(),
+  v.transform((name) => modelName(name) ?? name),
+  v.picklist(MODEL_NAMES),
+);
 
-/** Returns canonical names; throws `BadInputError` unless given a list of models. */
-export function modelsOption(checker: string, options: CheckerOptions): readonly string[] {
-  const value = options.consistencyModels;
-  if (value === undefined) return DEFAULT_MODELS;
-  if (!Array.isArray(value) || value.length === 0)
-    throw badModel(checker, JSON.stringify(value) ?? typeof value);
-  return value.map((name) => {
-    const known = typeof name === 'string' ? modelName(name) : undefined;
-    if (known === undefined || !MODEL_NAMES.includes(known)) throw badModel(checker, JSON.stringify(name));
-    return known;
-  });
-}
+/** Its output has the canonical names. */
+export const CONSISTENCY_MODELS = optional(
+  v.message(v.pipe(v.array(MODEL), v.nonEmpty()), `a list of models: ${MODEL_NAMES.join(', ')}`),
+  ['strict-serializable'],
+);
 
-function badModel(checker: string, what: string): BadInputError {
-  return new BadInputError(
-    'bad-argument',
-    `option "consistencyModels" of checker ${checker} must be a list of models, not ${what}: ${MODEL_NAMES.join(', ')}`,
-  );
+/** Parses this option alone, and ignores the others. */
+export function modelsOption(checker: string, { consistencyModels }: CheckerOptions): readonly string[] {
+  return parseOptions(checker, { consistencyModels }, { consistencyModels: CONSISTENCY_MODELS })
+    .consistencyModels;
 }

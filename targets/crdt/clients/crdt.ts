@@ -1,7 +1,7 @@
 /** Client for the `crdt` workload. Uses the node in its region, without a session. */
 
+import { crdtTypeOf } from '../../../checkers/crdt/types.ts';
 import type { ClientProgram, Completion, Env, Invocation, NodeId } from '../../../src/index.ts';
-import { crdtTypeOf } from '../../../workloads/crdt.ts';
 import { Caller } from '../caller.ts';
 import type { Message } from '../messages.ts';
 import type { Command } from '../requests.ts';

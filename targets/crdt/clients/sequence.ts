@@ -8,7 +8,7 @@ import {
   type NodeId,
   unreachable,
 } from '../../../src/index.ts';
-import { insertionIndexOf } from '../../../workloads/sequence.ts';
+import { insertionIndexOf } from '../../../workloads/shared/sequence-positions.ts';
 import { Caller } from '../caller.ts';
 import type { Message } from '../messages.ts';
 import { settingsOf } from '../settings.ts';

@@ -1,6 +1,7 @@
 /** The `crdt` workload through the command-line client, for `requests=commands`. */
+
+import { crdtTypeOf } from '../../../checkers/crdt/types.ts';
 import type { ClientFactory } from '../../../src/index.ts';
-import { crdtTypeOf } from '../../../workloads/crdt.ts';
 import { commands } from '../commands.ts';
 import type { Message } from '../messages.ts';
 import { numbersIn } from './crdt.ts';

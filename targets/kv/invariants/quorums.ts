@@ -89,7 +89,8 @@ export class QuorumsCheck implements ReplicaCheck {
     const holders = owners.filter(has).map((node) => replica.nameOf(node));
     const quorum = replicas === MAJORITY ? 'a majority' : `${f === 'get' ? 'R' : 'W'} = ${replicas}`;
     const ofWhom = groups.length > 1 ? ' of both the old and the new ones' : '';
-    return `${deed}, which only ${listed(holders, 'none')} of its ${owners.length} replicas had on disk, but the quorum is ${quorum}${ofWhom}`;
+    const names = listed(holders, 'none');
+    return `${deed}, which only ${names} of its ${owners.length} replicas had on disk, but the quorum is ${quorum}${ofWhom}`;
   }
 
   /** `WatermarksCheck` verifies the watermarks themselves. */

@@ -1,7 +1,7 @@
 /** A correct in-memory system for each workload that the benchmark measures. */
 import type { Completion, Invocation, WorkloadOptions } from '../../../src/index.ts';
 import { ACCOUNTS, BALANCE } from '../../../workloads/bank.ts';
-import { insertionIndexOf } from '../../../workloads/sequence.ts';
+import { insertionIndexOf } from '../../../workloads/shared/sequence-positions.ts';
 import { GeoStore } from '../../../workloads/testing/geo-store.ts';
 import { LogService } from '../../../workloads/testing/log-service.ts';
 import { RevisionStore } from '../../../workloads/testing/revision-store.ts';
