@@ -41,3 +41,12 @@ it('names the file in the steps of a write and of its loss', () => {
     "write Redis's append-only file a.aof",
   ]);
 });
+
+it.each([
+  ['a.db-journal', "SQLite's rollback journal"],
+  ['a.db-wal', "SQLite's write-ahead log"],
+])('does not call %s a database when a recovery reads the first page from it', (path, description) => {
+  const page = write('a.db', 'SQLite format 3\0');
+  const read = { ...page, call: 'read', paths: [path], offset: undefined };
+  expect(fileDescriber([page, read])('n1', path)).toBe(description);
+});

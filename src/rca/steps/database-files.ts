@@ -59,7 +59,8 @@ export function fileDescriber(actions: readonly ProgramAction[]): FileDescriber 
   }
   return (node, path) => {
     const files = nodes.get(node);
-    return files && (files.get(path) ?? layoutDescription(path, files));
+    // The layout comes first, because a journal holds copies of its database's pages, with their magic bytes.
+    return files && (layoutDescription(path, files) ?? files.get(path));
   };
 }
 

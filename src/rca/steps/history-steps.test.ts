@@ -32,3 +32,18 @@ it('a heal names only the nodes that are on the links of its fault', () => {
   };
   expect(new HistorySteps({ history, orders: [0, 1, 2], ...rest }).steps()[1].lanes).toEqual(['n2']);
 });
+
+it.each([
+  ['n1', 2, ['n1 sent this response at 0.001 s, before it went down']],
+  ['n2', 2, []],
+  ['n1', 5, []],
+])('a result says if its sender went down while it was in flight: %s at step %i', (node, order, notes) => {
+  const history = History.of(
+    ['invoke', 'ok'].map((type) => ({ timeNs: 0, type, process: 0, f: 'add', value: 1 })),
+  );
+  const messages = [
+    { from: 'n1', to: 'client', operation: 0, order: 1, timeNs: 1e6, received: { order: 3 } },
+  ];
+  const rest = { nodes: ['n1', 'n2'], witness: new Set(), stops: [{ order, lanes: [node] }] };
+  expect(new HistorySteps({ history, orders: [0, 4], messages, ...rest }).steps()[1].notes).toEqual(notes);
+});

@@ -3,7 +3,7 @@ import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import { invocationTextAt, processLane } from '../lamport-diagram.ts';
 import { valueText } from '../plain-text.ts';
-import type { Draft } from './draft.ts';
+import { at, type Draft } from './draft.ts';
 import { fieldsOf, linksText, parameterTexts } from './fault-text.ts';
 import type { FileWrite } from './file-steps.ts';
 import { fateOf, isLate, messageText } from './message-steps.ts';
@@ -19,6 +19,8 @@ export interface HistoryInput {
   readonly faults: readonly FaultRecord[];
   readonly messages: readonly Message[];
   readonly writes: readonly FileWrite[];
+  /** The steps at which nodes went down. */
+  readonly stops: readonly Draft[];
   /** The recording may lack messages, so their absence says nothing. */
   readonly isPartial?: boolean;
 }
@@ -120,9 +122,34 @@ export class HistorySteps {
       lanes: type === 'info' && response === undefined ? [lanes[0]!] : lanes.toReversed(),
       title: `${title}: ${outcome.filter(Boolean).join(' ')}`,
       ...(response && { response: messageText(response), stack: response.stack }),
-      notes: witness.has(index) && last !== undefined && type !== 'info' ? this.#omissions(last, index) : [],
+      notes: [
+        ...this.#sentBeforeStop(index),
+        ...(witness.has(index) && last !== undefined && type !== 'info' ? this.#omissions(last, index) : []),
+      ],
     };
     return [invoked, result];
+  }
+
+  /** A result is listed when its client receives it, and the sender may be down by then. */
+  #sentBeforeStop(operation: number): string[] {
+    const { history, orders, messages, nodes, stops } = this.#input;
+    const completed = orders[history.pairOf(operation)]!;
+    return stops
+      .filter(({ order }) => order > orders[operation]! && order < completed)
+      .flatMap(({ order, lanes: [node] }) => {
+        const response = messages.findLast(
+          (each) =>
+            each.operation === operation &&
+            !nodes.includes(each.to) &&
+            (each.received?.order ?? completed) < completed,
+        );
+        return response !== undefined &&
+          response.from === node &&
+          response.order < order &&
+          order < response.received!.order
+          ? `${node} sent this response at ${at(response.timeNs)}, before it went down`
+          : [];
+      });
   }
 
   /** What the node had not done when it responded. A list of steps does not show that by itself. */

@@ -74,6 +74,7 @@ export function stepsOf(input: StepsInput): RunSteps {
     describeFile,
   );
   const [{ faults }, { writes }] = [input, files];
+  const ofProcesses = actions.flatMap((action, order) => processSteps(action, order, describeFile));
   const operations = new HistorySteps({
     history,
     orders,
@@ -82,14 +83,11 @@ export function stepsOf(input: StepsInput): RunSteps {
     faults,
     messages,
     writes,
+    stops: ofProcesses.filter(({ kind }) => kind === 'stop'),
     isPartial: input.wire !== undefined,
   });
   const others = withRealStarts(
-    inOrder([
-      ...withArmingsAsRoutine(operations.steps(), faults),
-      ...files.steps,
-      ...actions.flatMap((action, order) => processSteps(action, order, describeFile)),
-    ]),
+    inOrder([...withArmingsAsRoutine(operations.steps(), faults), ...files.steps, ...ofProcesses]),
   );
   const relevant = relevantMessages(messages, witness, evidence, input);
   const deciding = new Set(decisive.map(({ from, to, sentNs }) => `${[from, to]} ${sentNs / 1e6}`));
