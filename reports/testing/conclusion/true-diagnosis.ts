@@ -139,6 +139,7 @@ const CHECKS = {
   file: (event, own, { actions }) =>
     (own.bytes === 0 ? 'truncate' : own.call) === event.call &&
     own.error === event.error &&
+    (!event.isEmpty || own.data.length === 0) &&
     event.files.every((name, i) => name === own.paths[i] || name.includes("'s ")) &&
     contains([own], event.text) &&
     hasSite(event, own, actions),
@@ -188,6 +189,10 @@ export function expectTrueDiagnosis({ events, main, otherFaults }, record): void
     )
       throw new Error(`This event is false: ${JSON.stringify(event)}`);
   });
+  const numbered = events.filter(({ connection }) => connection !== undefined);
+  const ids = [...new Set(numbered.map(({ action }) => actions[action].connection))];
+  if (numbered.some(({ action, connection }) => ids[connection - 1] !== actions[action].connection))
+    throw new Error('The number of a connection is false');
   if (!events.some(({ action }) => action === main.action)) throw new Error('The main event is omitted');
   const named = [
     ...events.flatMap(({ faults = [] }) => faults),

@@ -616,3 +616,15 @@ it("quotes the error of a late recovery, and not another node's rare log line", 
   expect(text).toContain('the most common error was "HTTP 503"');
   expect(text).not.toContain('keys loaded');
 });
+
+it('does not say that a node acknowledged a write after it was killed', () => {
+  expect(conclusionText(staleRead([kill(4999, ['n1'])], { isMinimal: true }))).toContain(
+    `client received n1's earlier acknowledgement of "write 3" at 5.000 s`,
+  );
+});
+
+it('does not call null an old value', () => {
+  const input = staleRead([]);
+  const history = History.of([...input.history].map((op) => (op.f === 'read' ? { ...op, value: null } : op)));
+  expect(conclusionText({ ...input, history })).toContain('with null as if nothing had been written.');
+});

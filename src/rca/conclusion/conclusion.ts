@@ -19,7 +19,7 @@ export function conclusionOf(given: ConclusionInput): readonly string[] {
   const input = { ...given, faults: given.faults.map(completed) };
   const story = storyOf(input);
   const diagnosis = diagnose(input);
-  const outcome = outcomeSentence(story, input, diagnosis !== undefined);
+  const outcome = outcomeSentence(story, input, diagnosis);
   if (diagnosis !== undefined) return [...diagnosisSentences(diagnosis), outcome];
   // A violated assertion is a cause. Faults and operations are only a trigger.
   const isTrigger =

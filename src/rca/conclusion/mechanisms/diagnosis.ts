@@ -94,8 +94,8 @@ export type EventDetail =
       readonly isLate: boolean;
       readonly reply: string;
       readonly obstacle: Obstacle;
-      /** Set if the connection matters: how it relates to that of the previous call among the events. */
-      readonly connection?: 'same' | 'other';
+      /** Set if the connection matters: its number among the connections of the events, from 1. */
+      readonly connection?: number;
       /** How often the node made such a call with this fate, if that matters. */
       readonly count?: number;
     })
@@ -106,6 +106,8 @@ export type EventDetail =
       readonly call: string;
       /** A database's file is called by what it holds. */
       readonly files: readonly string[];
+      /** A read found the file empty. */
+      readonly isEmpty?: true;
       readonly error?: string | undefined;
     })
   | { readonly kind: 'response'; readonly outcome: 'ok' | 'fail' | 'info'; readonly result?: string }
@@ -168,7 +170,16 @@ export interface Diagnosis {
   readonly stage: Stage;
   readonly defect: Defects[Stage];
   /** A familiar name for what was found, if the stage alone would describe it badly. */
-  readonly name?: 'endless-wait' | 'lost-message' | 'stale-fill' | 'torn-record';
+  readonly name?:
+    | 'endless-wait'
+    | 'lost-message'
+    | 'stale-fill'
+    | 'torn-record'
+    | 'truncated-file'
+    | 'split-transaction'
+    | 'shared-transaction'
+    | 'leaked-transaction'
+    | undefined;
   /** The operation whose data was followed. A stall or an exit has none. */
   readonly operation: OperationLabel | undefined;
   /** The event at which things went wrong. It is one of `events`. */

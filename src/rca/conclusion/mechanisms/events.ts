@@ -18,17 +18,22 @@ export function diagnosis<S extends Stage>(
   request: Request | undefined,
   candidates: readonly Optional[],
 ): Diagnosis {
-  const given = candidates.filter((each) => each !== undefined && each !== false);
-  const keys = given.map((each) => `${each.kind} ${each.action} ${'text' in each && each.text}`);
-  const events = given.filter((_, i) => keys.indexOf(keys[i]!) === i);
-  const isLast = ({ kind }: CauseEvent): number => Number(kind === 'omission');
   return {
     stage,
     defect,
     operation: request && operationLabel(request),
-    main: events[0]!,
-    events: events.toSorted((a, b) => a.at - b.at || isLast(a) - isLast(b)),
+    main: candidates.find((each) => each !== undefined && each !== false)!,
+    events: inTimeOrder(candidates),
   };
+}
+
+/** Of equal events, only the first is kept. */
+export function inTimeOrder(candidates: readonly Optional[]): CauseEvent[] {
+  const given = candidates.filter((each) => each !== undefined && each !== false);
+  const keys = given.map((each) => `${each.kind} ${each.action} ${'text' in each && each.text}`);
+  const events = given.filter((_, i) => keys.indexOf(keys[i]!) === i);
+  const isLast = ({ kind }: CauseEvent): number => Number(kind === 'omission');
+  return events.sort((a, b) => a.at - b.at || isLast(a) - isLast(b));
 }
 
 export function eventAt(run: Recording, node: string, at: number, detail: EventDetail): CauseEvent {
@@ -38,7 +43,6 @@ export function eventAt(run: Recording, node: string, at: number, detail: EventD
 interface CallOptions {
   /** The event has the call's fate at this moment. */
   readonly asOf?: number;
-  readonly connection?: 'same' | 'other';
   readonly count?: number;
 }
 
@@ -133,6 +137,7 @@ export function fileEvent(run: Recording, at: number): CauseEvent {
     text: data === undefined || run.native.has(node) ? '' : payloadText(data, 'end'),
     site: transfer ? callQuote(run, transfer).site : positionIn(stack),
     error,
+    ...(call === 'read' && data?.length === 0 && { isEmpty: true }),
   });
 }
 

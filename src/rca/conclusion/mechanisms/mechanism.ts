@@ -24,9 +24,11 @@ import { checked } from './stages/race.ts';
 import { repeated } from './stages/repetition.ts';
 import { retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
+import { truncated } from './stages/truncation.ts';
 import { unattributedRace } from './stages/unattributed-race.ts';
 import { finished, handed } from './stages/work.ts';
 import { lastObserver, suspectsOf } from './suspects.ts';
+import { withTransactions } from './transactions.ts';
 import { isSupported } from './wire-evidence.ts';
 
 export interface MechanismInput extends Omit<RecordedRun, 'actions'> {
@@ -54,6 +56,7 @@ const STAGE_CHECKS: readonly ((journey: Journey) => Diagnosis | undefined)[] = [
   handed,
   retained,
   observed,
+  truncated,
 ];
 
 /** Decoding a run takes longer than its diagnosis, and a report needs it several times. */
@@ -73,7 +76,9 @@ export function recordingOf(run: RecordedRun): Recording {
 export function diagnose(input: MechanismInput): Diagnosis | undefined {
   if (!hasRecordedCalls(input)) return undefined;
   const run = recordingOf({ ...input, actions: input.actions! });
-  const found = firstDefect(run, input);
+  const defect = firstDefect(run, input);
+  const detailed = defect && withTransactions(run, defect);
+  const found = detailed && isSupported(run, detailed, []) ? detailed : defect;
   const isSingle = input.isShrunk && run.faults.length === 1 && run.faults[0]!.effectCount > 0;
   if (found === undefined || !(input.isMinimal || isSingle)) return found;
   const shown = found.events.flatMap(({ faults = [] }) => faults);

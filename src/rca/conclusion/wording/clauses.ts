@@ -13,6 +13,7 @@ import {
   fieldsOf,
   type OperationFact,
 } from '../facts.ts';
+import { endMsOf, startMsOf } from '../scope.ts';
 import { faultCounts, faultText } from './faults.ts';
 import { clipped, duration, moment, operationText } from './phrases.ts';
 
@@ -46,7 +47,7 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
         ? `${fact.node} was elected leader ${when}`
         : `${fact.node} was elected leader ${when} while ${fact.rival} stayed leader too`;
     case 'operation':
-      return completionText(fact, when, history);
+      return completionText(fact, when, input);
     case 'overlap':
       return `${fact.ops.map((op) => servedText(history, op)).join(' and ')} overlapped ${when}`;
     case 'violation':
@@ -108,7 +109,7 @@ function summaryText({ records, areNecessary }: FaultSummary): string {
 function completionText(
   { op, retry, isRetried, missed }: OperationFact,
   when: string,
-  history: History,
+  { history, faults }: ConclusionInput,
 ): string {
   const outcome = history.outcomeOf(op);
   if (outcome === 'ok') {
@@ -118,7 +119,19 @@ function completionText(
     const what = `${isRetried ? 'the retried ' : ''}${operationText(history, op)}`;
     // A comma keeps a key and a duration apart: "on key 0, 21 ms later".
     const comma = history.keyAt(op) !== undefined && /^\d/.test(when) ? ',' : '';
-    return `${history.nodeOf(op) ?? 'the system'} acknowledged ${what}${comma} ${when}${gap}`;
+    const node = history.nodeOf(op) ?? 'the system';
+    // The history has the time of a response's arrival, and its sender may have crashed before that.
+    const hasCrashed = faults.some(
+      (fault) =>
+        isFaultOfKind(fault, ...CRASHES) &&
+        fault.nodes.includes(node) &&
+        fault.atMs >= startMsOf(history, op) &&
+        fault.atMs < endMsOf(history, op),
+    );
+    const act = hasCrashed
+      ? `the client received ${node}'s earlier acknowledgement of`
+      : `${node} acknowledged`;
+    return `${act} ${what}${comma} ${when}${gap}`;
   }
   const isTimeout = history.errorAt(history.pairOf(op)) === 'timeout';
   const end = outcome === 'fail' ? 'failed' : isTimeout ? 'timed out' : 'ended with an unknown outcome';

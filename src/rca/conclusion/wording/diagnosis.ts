@@ -24,7 +24,7 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
   },
   committed: {
     missing: 'A write was not committed, and nothing made up for it',
-    'out-of-order': 'A statement did not run in the transaction of its own request',
+    'out-of-order': "A write's transaction was begun or ended outside its request",
   },
   acknowledged: {
     missing: 'A write took effect although its request was reported as failed',
@@ -74,9 +74,11 @@ const FAMILIAR_NAMES = {
   'lost-message': 'A message was not passed on',
   'stale-fill': 'An old value was put into the cache after its invalidation',
   'torn-record': 'A node could not start with a torn record in its file',
+  'truncated-file': 'A file was read while a rewrite in place had left it empty',
+  'split-transaction': 'A request began its transaction on one connection, and wrote on another',
+  'shared-transaction': 'Two requests shared one connection, and thus one transaction',
+  'leaked-transaction': 'A request left its transaction open, and another request reused the connection',
 } as const;
-
-const SHARED_TRANSACTION = 'Two requests shared one connection, and thus one transaction';
 
 const CRASHES: Readonly<Record<CrashKind, string>> = {
   power: 'lost power',
@@ -95,8 +97,7 @@ const LOG_CHARS_MAX = 100;
 /** A shorter gap between two events is an ordinary latency. */
 const NOTABLE_GAP_MS = 200;
 
-function headline({ stage, defect, name, main }: Diagnosis): string {
-  if (stage === 'committed' && main.kind === 'call' && main.connection === 'same') return SHARED_TRANSACTION;
+function headline({ stage, defect, name }: Diagnosis): string {
   return name ? FAMILIAR_NAMES[name] : (HEADLINES[stage] as Readonly<Record<string, string>>)[defect]!;
 }
 
@@ -122,8 +123,8 @@ function narrated(events: readonly CauseEvent[], from: number, until: number): s
     const [time, group] = [timeText(event, earlier), groups.at(-1)];
     if (group && isQualifier(event, previous)) group.push(`${group.pop()}, without having ${omitted(event)}`);
     else if (group && time === '' && isAction(event) && isAction(previous!) && previous!.node === event.node)
-      group.push(clause(event, earlier));
-    else groups.push([`${time}${isAction(event) ? `${event.node} ` : ''}${clause(event, earlier)}`]);
+      group.push(clause(event, earlier, events));
+    else groups.push([`${time}${isAction(event) ? `${event.node} ` : ''}${clause(event, earlier, events)}`]);
   }
   return groups
     .map((group) => (group.length === 1 ? group[0] : `${group.slice(0, -1).join(', ')}, and ${group.at(-1)}`))
@@ -141,6 +142,7 @@ function isQualifier(
     (previous.kind !== 'crash' && previous.kind !== 'response')
   )
     return false;
+  if (event.what === 'end') return event.until === event.at;
   return event.what === 'call' ? event.basis === 'others' : ['store', 'write', 'ask'].includes(event.what);
 }
 
@@ -184,11 +186,11 @@ function otherFaultsText({ otherFaults, events }: Diagnosis): string {
   return `the failure ${also}needs ${labels.length} faults, of which the last is ${names.at(-1)}`;
 }
 
-function clause(event: CauseEvent, earlier: readonly CauseEvent[]): string {
+function clause(event: CauseEvent, earlier: readonly CauseEvent[], all: readonly CauseEvent[]): string {
   const { node } = event;
   switch (event.kind) {
     case 'call':
-      return callClause(event, earlier);
+      return callClause(event, earlier, connectionText(event, earlier, all));
     case 'reply': {
       const isCited = earlier.some(({ action }) => action === event.action);
       const call = isCited ? 'that earlier call' : `another request's ${quoted(event)}`;
@@ -226,16 +228,28 @@ function clause(event: CauseEvent, earlier: readonly CauseEvent[]): string {
   }
 }
 
-function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): string {
-  const { node, peer, access, fate, reply, isOfCommit, connection, count = 1 } = event;
+/** Empty, or a phrase after a space. A single connection is mentioned only where its user changes. */
+function connectionText(
+  { connection, operation }: EventOf<'call'>,
+  earlier: readonly CauseEvent[],
+  all: readonly CauseEvent[],
+): string {
+  if (connection === undefined) return '';
+  if (all.some((each) => each.kind === 'call' && (each.connection ?? connection) !== connection))
+    return ` on connection ${connection}`;
+  const previous = earlier.findLast((each) => each.kind === 'call' && each.connection === connection);
+  return previous && previous.operation?.index !== operation?.index ? ' on the same connection' : '';
+}
+
+function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[], where: string): string {
+  const { node, peer, access, fate, reply, isOfCommit, count = 1 } = event;
   const previous = earlier.findLast((each) => each.kind === 'call');
   const isRepeat =
-    previous?.text === event.text && previous.site === event.site && earlier.at(-1)!.kind !== 'omission';
+    where === '' &&
+    previous?.text === event.text &&
+    previous.site === event.site &&
+    earlier.at(-1)!.kind !== 'omission';
   const noun = access === 'read' ? 'call' : access;
-  const where =
-    connection === undefined || previous === undefined
-      ? ''
-      : ` on ${connection === 'same' ? 'the same' : 'another'} connection`;
   const [statement, tail] = [isRepeat ? `the same ${noun}` : quoted(event), purpose(event, earlier) + where];
   const owned = isRepeat ? `${statement} of ${node}${tail}` : `${node}'s ${statement}${tail}`;
   const subject = isOfCommit ? `the commit of ${owned}` : owned;
@@ -265,7 +279,7 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[]): str
     case 'rolled-back':
       return `${owned} was rolled back`;
     case 'uncommitted':
-      return `${owned} was left in an open transaction${why}`;
+      return `${owned} ${event.connection === undefined ? 'was left in an' : 'ran in the'} open transaction${why}`;
   }
 }
 
@@ -298,10 +312,14 @@ function obstacleText(
   return (fault ? ` during ${fault.name}` : '') + (parts.length === 0 ? '' : ` (${parts.join('; ')})`);
 }
 
-function fileClause({ node, call, files, text, site, error }: EventOf<'file'>, tail: string): string {
+function fileClause(
+  { node, call, files, text, site, error, isEmpty }: EventOf<'file'>,
+  tail: string,
+): string {
   const where = `${files.join(' to ')}${site ? ` (${site})` : ''}${tail}`;
   if (error !== undefined)
     return `${node}'s ${call} ${call === 'write' ? 'to' : 'of'} ${where} failed with ${error}`;
+  if (isEmpty) return `read 0 bytes from ${where}`;
   // The newest records of a file are at its end.
   const end = text.length > CONTENT_CHARS_MAX ? `…${text.slice(1 - CONTENT_CHARS_MAX)}` : text;
   const content = text === '' ? '' : `\`${end.replaceAll('`', '…')}\` `;

@@ -1,6 +1,7 @@
 /** The last sentence of a conclusion: what the client saw. */
 
 import { type ConclusionInput, fieldsOf, type LastResponse, type Story } from '../facts.ts';
+import type { Diagnosis } from '../mechanisms/diagnosis.ts';
 import { endMsOf } from '../scope.ts';
 import { outageError } from '../symptoms.ts';
 import { messageText } from './clauses.ts';
@@ -10,15 +11,20 @@ const MESSAGE_CHARS_MAX = 260;
 const ERROR_CHARS_MAX = 120;
 
 /** A mechanism has already said which nodes took part. */
-export function outcomeSentence(story: Story, input: ConclusionInput, hasMechanism: boolean): string {
+export function outcomeSentence(
+  story: Story,
+  input: ConclusionInput,
+  diagnosis: Diagnosis | undefined,
+): string {
   const { response } = story;
   const { anomaly, nodes } = input;
   const message = clipped(messageText(anomaly), MESSAGE_CHARS_MAX).replace(/\.$/, '');
   const error = outageError(anomaly);
   if (error !== undefined && !anomaly.message.includes(error))
     return sentence(`${message}; the most common error was "${clipped(error, ERROR_CHARS_MAX)}"`, nodes);
-  if (response === undefined) return sentence(message, nodes);
-  const isLocal = response.isLocal && !hasMechanism;
+  // A program's default for an empty file may equal an old value without being one.
+  if (response === undefined || diagnosis?.name === 'truncated-file') return sentence(message, nodes);
+  const isLocal = response.isLocal && diagnosis === undefined;
   return sentence(oldValueText({ ...response, isLocal }, input) ?? message, nodes);
 }
 
@@ -27,9 +33,11 @@ function oldValueText(
   { anomaly, history }: ConclusionInput,
 ): string | undefined {
   if (!isOldValue) return undefined;
-  const value = valueText(history.valueAt(history.pairOf(op)));
+  const result = history.valueAt(history.pairOf(op));
+  const value = valueText(result);
   if (value === undefined) return undefined;
   const alone = isLocal && fieldsOf(anomaly.detail).fate !== 'lost' ? ', without reaching another node' : '';
   const read = operationText(history, op);
-  return `at ${moment(endMsOf(history, op))}, ${node} answered ${read} with the old value ${value}${alone}`;
+  const what = result === null ? 'null as if nothing had been written' : `the old value ${value}`;
+  return `at ${moment(endMsOf(history, op))}, ${node} answered ${read} with ${what}${alone}`;
 }

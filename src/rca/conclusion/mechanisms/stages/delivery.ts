@@ -17,6 +17,7 @@ import { firstOf, isIncomplete, type Journey, omittedWrite, responseAfter } from
 import { silenceAfter } from '../links.ts';
 import type { Recording } from '../recording.ts';
 import { isObserved, mayBeMissed } from '../suspects.ts';
+import { sharingName } from '../transactions.ts';
 import { handed } from './work.ts';
 
 /** The request was acknowledged although nothing that may carry its data had left the node. */
@@ -73,7 +74,7 @@ export function committed(journey: Journey): Diagnosis | undefined {
   const writes = calls.filter(
     (call) => call.kind === 'write' && !call.isVoid && !call.isRejected && call.answered < NEVER,
   );
-  const events = firstOf(writes, (write): Optional[] | undefined => {
+  const found = firstOf(writes, (write): [Diagnosis['name'], ...Optional[]] | undefined => {
     const own = calls.findLast(
       ({ kind, sent }) => sent < write.sent && ['begin', 'commit', 'rollback'].includes(kind),
     );
@@ -92,7 +93,8 @@ export function committed(journey: Journey): Diagnosis | undefined {
     );
     if (intruder !== undefined && symptom !== 'missing' && !isDone)
       return [
-        callEvent(run, intruder, { connection: 'same' }),
+        sharingName(run, write, intruder),
+        callEvent(run, intruder),
         callEvent(run, write, { asOf: intruder.sent + 1 }),
         responseEvent(run, request),
       ];
@@ -103,13 +105,15 @@ export function committed(journey: Journey): Diagnosis | undefined {
     const failure = failed && callEvent(run, failed, { asOf: request.responded });
     if (own?.kind === 'begin' && own.connection !== write.connection)
       return [
-        callEvent(run, write, { connection: 'other' }),
+        'split-transaction',
+        callEvent(run, write),
         callEvent(run, own),
         failed !== undefined && failed.sent < write.sent && failure,
       ];
     if (begin !== undefined && begin.operation !== request.index && !isDone)
       return [
-        callEvent(run, write, { asOf: observer.responded, connection: 'same' }),
+        sharingName(run, begin, write),
+        callEvent(run, write, { asOf: Math.max(observer.responded, write.confirmed + 1) }),
         callEvent(run, begin),
         responseEvent(run, request),
       ];
@@ -117,17 +121,19 @@ export function committed(journey: Journey): Diagnosis | undefined {
       return undefined;
     if (!isDone && (isUnwanted || end.kind !== 'rollback')) return undefined;
     return [
-      callEvent(run, end, { connection: 'same' }),
+      sharingName(run, write, end),
+      callEvent(run, end),
       callEvent(run, write, { asOf }),
       failure,
       responseEvent(run, request),
     ];
   });
-  if (events === undefined) return undefined;
+  if (found === undefined) return undefined;
+  const [name, ...events] = found;
   const origin = firstOf(writes, (write) => abandonment(run, write)) ?? [];
   // The origin of the sharing says more than the response of a request that only suffered from it.
   const own = origin.length === 0 ? events : events.slice(0, 2);
-  return diagnosis(['committed', 'out-of-order'], request, [...own, ...origin]);
+  return { ...diagnosis(['committed', 'out-of-order'], request, [...own, ...origin]), name };
 }
 
 /** An earlier request gave up in the middle of a transaction on the connection of this write. */

@@ -8,6 +8,7 @@ import type { Recording, Request } from '../recording.ts';
 import { keyRemoval } from '../removals.ts';
 import { mayBeMissed, mentions } from '../suspects.ts';
 import { updateOf } from './race.ts';
+import { emptyRead } from './truncation.ts';
 
 /** Milliseconds since 1970. */
 const TIMESTAMP = /\b1\d{12}\b/g;
@@ -80,7 +81,7 @@ function rewrittenFile({ run, request, observer, hasId }: Journey, write: Call):
   return diagnosis(['retained', 'missing'], request, [
     callEvent(run, rewrite),
     callEvent(run, write),
-    overlap,
+    ...(emptyRead(run, run.requestOf(rewrite), write.resource, write.sent) ?? [overlap]),
   ]);
 }
 
