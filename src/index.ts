@@ -212,6 +212,7 @@ export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from '
 export { PERIOD_BEGINNINGS, type QuietPeriod, withoutAbandoned } from './core/liveness/periods.ts';
 export { type ClientRequest, isServed, showsProgress } from './core/liveness/requests.ts';
 export { CLIENT_LOG } from './core/log-line.ts';
+export { lastMessages } from './core/log-messages.ts';
 export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';
 export { MinHeap } from './core/min-heap.ts';
 export { unknownName } from './core/nearest.ts';

@@ -124,6 +124,16 @@ describe('node states', () => {
 });
 
 describe('a node that exited by itself', () => {
+  it('shows the error of a long stack dump, and not the end of the dump', () => {
+    const anomaly = { type: 'node-exit', message: '', ops: [], detail: { node: 'n1', atMs: 0 } };
+    const texts = ['Error: reset', ...Array(9).fill('    at f (a.js:1:1)'), '  code: 7', '}', '', 'exited'];
+    const logs = texts.map((text) => ({ node: 'n1', timeNs: 0, text }));
+    expect(nodeEndOf(anomaly, { faults: [], logs }).lines.split('\n')).toEqual([
+      '    0.000000 s  Error: reset … (10 more lines)',
+      '    0.000000 s  exited',
+    ]);
+  });
+
   it('shows the faults that affected it, and its last log lines', () => {
     const anomaly = { type: 'node-exit', message: '', ops: [], detail: { node: 'n1', atMs: 3000 } };
     const line = (node: string, second: number, text: string) => ({ node, timeNs: second * 1e9, text });

@@ -2,7 +2,13 @@
  * A node exit has no witness operations; its context is the earlier faults on the node and its last log
  * lines.
  */
-import { type Anomaly, anomalyTraits, type FaultRecord, type LogLine } from '../../../src/index.ts';
+import {
+  type Anomaly,
+  anomalyTraits,
+  type FaultRecord,
+  type LogLine,
+  lastMessages,
+} from '../../../src/index.ts';
 import { logText } from '../format.ts';
 import { faultText } from './active-faults.ts';
 
@@ -41,6 +47,6 @@ export function nodeEndOf(anomaly: Anomaly, { faults, logs }: Sources): NodeEnd 
     node,
     atMs,
     faults: injected.slice(-FAULTS_MAX).map(faultText),
-    lines: logText(logged.slice(-LINES_MAX)),
+    lines: logText(lastMessages(logged, LINES_MAX)),
   };
 }

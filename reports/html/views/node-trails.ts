@@ -1,5 +1,5 @@
 /** An anomaly inside the system, such as a violated invariant, has no operations; the logs stand in. */
-import type { Anomaly, LogLine } from '../../../src/index.ts';
+import { type Anomaly, type LogLine, lastMessages } from '../../../src/index.ts';
 import { logText, NS_PER_MS, plainText } from '../format.ts';
 
 const NODES_MAX = 3;
@@ -35,7 +35,12 @@ export function trailsOf({ ops, atNs, detail }: Anomaly, logs: readonly LogLine[
       node: plainText(id),
       received:
         received?.node === id ? { from: String(received.from), message: String(received.message) } : null,
-      lines: logText(before.filter((line) => line.node === id).slice(-LINES_MAX)),
+      lines: logText(
+        lastMessages(
+          before.filter((line) => line.node === id),
+          LINES_MAX,
+        ),
+      ),
     }))
     .filter((trail) => trail.received !== null || trail.lines !== '');
 }

@@ -2,13 +2,13 @@
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import { isClientErrorLine } from '../../core/harness-lines.ts';
 import { type History, NONE } from '../../core/history/history.ts';
+import { withMessagesFolded } from '../../core/log-messages.ts';
 import type { NodeHappening } from '../../core/node-event.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import type { StackFrame } from '../../core/stack.ts';
 import { isLandmark, type RunSteps, type SourceFrame, type Step } from '../../views/steps.ts';
 import { endingText, processLane, readableAssertions } from '../lamport-diagram.ts';
-import { withMessagesFolded } from '../log-messages.ts';
 import { eventText } from '../plain-text.ts';
 import { siteChooser } from './call-sites.ts';
 import { type FileDescriber, fileDescriber } from './database-files.ts';

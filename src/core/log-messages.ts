@@ -1,11 +1,12 @@
 /** Reduces a log message of many lines, such as a stack trace, to the lines that say what happened. */
-import type { LogLine } from '../core/cluster.ts';
-import { isHarnessLine } from '../core/harness-lines.ts';
+import type { LogLine } from './cluster.ts';
+import { isHarnessLine } from './harness-lines.ts';
 
 /** A program may write each line of a message separately. */
 const CONTINUATION_NS_MAX = 1e6;
 /** A single space may only pad the name of a log level. */
 const INDENTED = /^(?: {2}|\t)/;
+const HEADINGS_MAX = 5;
 const WORD = /[\p{L}\p{N}]/u;
 const STRUCTURED_EVENT = /^(?:\S+ )?\{.*\}$/;
 
@@ -14,6 +15,36 @@ const STRUCTURED_EVENT = /^(?:\S+ )?\{.*\}$/;
  * because virtual time stands still while a node logs unrelated events.
  */
 export function withMessagesFolded(logs: readonly LogLine[]): LogLine[] {
+  return logMessages(logs).flatMap(tellingLines);
+}
+
+/** The last messages of one node that fit into `linesMax` lines. None begins in the middle of a stack trace. */
+export function lastMessages(logs: readonly LogLine[], linesMax: number): LogLine[] {
+  const outlines = logMessages(logs).flatMap((message) =>
+    message.some(isDetail) ? [outline(message)] : message.map((line) => [line]),
+  );
+  const lines: LogLine[] = [];
+  for (const each of outlines.reverse()) {
+    if (lines.length > 0 && lines.length + each.length > linesMax) break;
+    lines.unshift(...each);
+  }
+  return lines;
+}
+
+/** The first headings of a message and its last one, each with the number of lines omitted after it. */
+function outline(message: readonly LogLine[]): LogLine[] {
+  const lines = message.filter(({ text }) => WORD.test(text));
+  const headings = [...lines.keys()].filter((i) => i === 0 || !isDetail(lines[i]!));
+  const kept = headings.filter((_, i) => i < HEADINGS_MAX - 1 || i === headings.length - 1);
+  return kept.map((position, i) => {
+    const [line, count] = [lines[position]!, (kept[i + 1] ?? lines.length) - position - 1];
+    return count === 0
+      ? line
+      : { ...line, text: `${line.text} … (${count} more ${count === 1 ? 'line' : 'lines'})` };
+  });
+}
+
+function logMessages(logs: readonly LogLine[]): LogLine[][] {
   const messages: LogLine[][] = [];
   const latest = new Map<string, LogLine[]>();
   for (const line of logs) {
@@ -21,7 +52,7 @@ export function withMessagesFolded(logs: readonly LogLine[]): LogLine[] {
     if (message !== undefined && continues(message.at(-1)!, line)) message.push(line);
     else messages.push(latest.set(line.node, [line]).get(line.node)!);
   }
-  return messages.flatMap(tellingLines);
+  return messages;
 }
 
 function continues(previous: LogLine, line: LogLine): boolean {
