@@ -7,6 +7,7 @@ import { onNode } from '../lib/describe-op.ts';
 import type { Model, ModelOp, Wording } from '../lib/models/model.ts';
 import { clockFor, counted, fitting, howOften, listed } from '../lib/wording.ts';
 import { type Call, NEVER } from './calls.ts';
+import { differingElement } from './differing-element.ts';
 import type { Part } from './parts.ts';
 import { DEAD } from './quotient.ts';
 import { ILLEGAL, type Semantics } from './semantics.ts';
@@ -456,6 +457,7 @@ class Explainer {
       .slice(-LISTED_MAX)
       .map(({ call }) => call);
     const context = this.completedContext(shape).map(({ call }) => call);
+    const element = differingElement(this.#semantics, this.#witness, this.#input.part.calls);
     const ruledOut = shape.kind === 'returned' ? shape.unable.length + shape.setters.length : 0;
     return {
       model: this.#semantics.model.name,
@@ -483,6 +485,7 @@ class Explainer {
       linearized: linearized.slice(-LISTED_MAX),
       ...(this.#isRelaxed() && { note: RELAXED }),
       state: this.#state(state),
+      ...(element !== undefined && { differingElement: element }),
       next,
       /** Mutators that were free to take effect at any time, or never. */
       optional: optional.slice(-LISTED_MAX).map((call) => call.call),

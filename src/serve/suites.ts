@@ -15,6 +15,7 @@ const SHARD = v.nullish(v.object({ number: v.number(), count: v.number() }));
 const HEAD = v.object({ name: v.string(), shard: SHARD, provenance: v.object({ startedAt: v.string() }) });
 const FAILURE = v.object({
   subject: v.string(),
+  checker: v.exactOptional(v.string()),
   type: v.string(),
   reason: v.string(),
   headline: v.exactOptional(v.string()),

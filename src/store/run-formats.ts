@@ -353,6 +353,7 @@ const runSteps = v.object({
       title: string,
       body: v.optional(string),
       response: v.optional(string),
+      parametersAt: v.optional(integerFrom(0)),
       laterResponse: v.optional(string),
       notes: v.optional(strings),
       receivedMs: v.nullish(number),

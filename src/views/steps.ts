@@ -42,6 +42,8 @@ export interface Step {
   readonly title: string;
   /** The start of the data. */
   readonly body?: string;
+  /** The offset in `body` at which the parameters of a SQL statement start. */
+  readonly parametersAt?: number;
   /** A response that followed at once, or the one that completed an operation. */
   readonly response?: string;
   /** What became of it: that it was lost, late or not synced. */
@@ -89,7 +91,6 @@ const LANDMARKS: readonly Step['kind'][] = ['fault', 'start', 'stop', 'loss'];
 const LEADER_CHANGE =
   /\b(?:bec[ao]m\w+|elected|promoted|now|new)[ -](?:as |to |the )*(?:leader|primary|master)\b|^\S*leads\b/i;
 const FAILURE = /^(?:assertion violated:|exited )/;
-const SQL_PARAMETERS = / \[(?<=\$\d.*)(?!.*\$\d)/;
 
 /** A fault, a start, a crash, a loss, a new leader or a violated assertion. These are never folded. */
 export function isLandmark({ kind, body = '' }: Pick<Step, 'kind' | 'body'>): boolean {
@@ -101,7 +102,9 @@ export function isCited({ emphasis }: Pick<Step, 'emphasis'>): boolean {
 }
 
 /** Splits the body of a step before its SQL parameters, which must stay visible when the rest is cut. */
-export function splitParameters(body: string): [statement: string, parameters: string] {
-  const at = body.endsWith(']') ? body.search(SQL_PARAMETERS) : -1;
-  return at < 0 ? [body, ''] : [body.slice(0, at), body.slice(at)];
+export function splitParameters(
+  body: string,
+  at: number = body.length,
+): [statement: string, parameters: string] {
+  return [body.slice(0, at), body.slice(at)];
 }

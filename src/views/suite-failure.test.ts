@@ -6,17 +6,19 @@ const COMMIT = '0123456789'.repeat(4);
 const LONG = `n1 lost ${'a job, '.repeat(20)}`;
 
 it.each([
+  [{ checker: 'my jobs', reason: 'my jobs: job 9 is gone' }, 'Job 9 is gone', []],
+  [{ reason: 'n1: job 9 is gone' }, 'n1: job 9 is gone', []],
   [{ reason: 'jobs: job 9 is gone' }, 'Job 9 is gone', []],
   [{ reason: `jobs: ${LONG}` }, 'Lost job', [LONG]],
   [{ reason: 'jobs: job 9 is gone', headline: 'Lost job', conclusion: ['A.'] }, 'Job 9 is gone', ['A.']],
   [{ reason: 'jobs: job 9 is gone', headline: 'A job vanished' }, 'A job vanished', ['Job 9 is gone']],
 ])('the title and the sentences of %j', (fields, title, sentences) => {
-  const failure = { type: 'lost-job', ...fields };
+  const failure = { checker: 'jobs', type: 'lost-job', ...fields };
   expect([failureTitle(failure), failureSentences(failure)]).toEqual([title, sentences]);
 });
 
 it('a commit in the path of a bisect command stays whole', () => {
-  expect(bisectCommand({ bisect: `bisect ${COMMIT}/run --good ${COMMIT}` })).toBe(
+  expect(bisectCommand({ lastGreen: COMMIT, bisect: `bisect ${COMMIT}/run --good ${COMMIT}` })).toBe(
     `bisect ${COMMIT}/run --good 0123456789`,
   );
 });

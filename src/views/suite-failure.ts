@@ -39,7 +39,8 @@ const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-type Described = Pick<SuiteFailure, 'type' | 'reason' | 'headline' | 'conclusion'>;
+type Reported = { readonly reason: string; readonly checker?: string | undefined };
+type Described = Reported & Pick<SuiteFailure, 'type' | 'headline' | 'conclusion'>;
 
 /** The headline of its report, unless that only repeats the anomaly's type and the message is short. */
 export function failureTitle(failure: Described): string {
@@ -57,8 +58,9 @@ export function failureSentences(failure: Described): readonly string[] {
 }
 
 /** A stored reason starts with the name of its checker. */
-export function anomalyMessage({ reason }: Pick<SuiteFailure, 'reason'>): string {
-  return asHeading(reason.replace(/^[\w-]+: /, ''));
+export function anomalyMessage({ reason, checker }: Reported): string {
+  const label = `${checker}: `;
+  return asHeading(reason.startsWith(label) ? reason.slice(label.length) : reason);
 }
 
 /** Capitalizes a word, but not an identifier such as `n1`. */
@@ -162,6 +164,9 @@ export function rerunCommand({ file, night, shard }: SuiteOutcome): string {
 }
 
 /** Only the last argument is shortened, because a path may contain a commit too. */
-export function bisectCommand({ bisect }: SuiteFailure): string | null {
-  return bisect?.replace(/ --good \w+$/, withShortCommits) ?? null;
+export function bisectCommand({ bisect, lastGreen, lastPassed }: SuiteFailure): string | null {
+  const good = lastGreen ?? lastPassed;
+  return good && bisect?.endsWith(good)
+    ? bisect.slice(0, -good.length) + withShortCommits(good)
+    : (bisect ?? null);
 }

@@ -192,6 +192,8 @@ export interface GoneFailure {
   readonly subject: string;
   /** The title under which it was shown. Outcomes of earlier versions do not have it. */
   readonly title?: string;
+  /** The checker that found it. Outcomes of earlier versions do not have it. */
+  readonly checker?: string;
   readonly reason: string;
   /** Its variants pass, so it is fixed. Otherwise it stays open. */
   readonly wasTested: boolean;

@@ -5,7 +5,7 @@
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
 import { opText, plural } from '../format.ts';
-import { onlyIn, presenceText, responseOf } from '../operations.ts';
+import { presenceText, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 import { MARKS_MAX, type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
 
@@ -17,6 +17,8 @@ interface Detail {
   readonly last: number;
   readonly linearized: readonly { readonly op: number; readonly state?: string }[];
   readonly state: string;
+  /** An element that only one of the state and the result of `last` has. */
+  readonly differingElement?: unknown;
   /** A caveat about the order. */
   readonly note?: string;
   readonly next: readonly { readonly op: number; readonly why: string }[];
@@ -88,7 +90,7 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
       return {
         op,
         tone: 'wrong',
-        text: differenceText(history, op, state),
+        text: differenceText(history, op, detail.differingElement),
         note: `impossible: the state is ${state}`,
       };
     return { op, note: history.nodeOf(op) === undefined ? undefined : `process ${history.processAt(op)}` };
@@ -104,25 +106,11 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
 }
 
 /** For a read of a long list: an element in which the list differs from the state, as in `read → lacks 7`. */
-function differenceText(history: History, op: number, state: string): string | undefined {
+function differenceText(history: History, op: number, element: unknown): string | undefined {
   const list = responseOf(history, op);
   if (history.accessAt(op) !== 'read' || !Array.isArray(list) || list.length <= ELEMENTS_MAX)
     return undefined;
-  // The set model checks each element on its own, and describes that state in words.
-  const [, subject] = /^a set with(?:out)? (.*)$/.exec(state) ?? [];
-  const expected = parsedList(subject === undefined ? state : `[${subject}]`);
-  if (expected === null) return undefined;
-  const [element] = subject === undefined ? [...onlyIn(expected, list), ...onlyIn(list, expected)] : expected;
   return element === undefined ? undefined : `read → ${presenceText(list, element)}`;
-}
-
-/** A model describes its state as it likes, so the text may be anything. */
-function parsedList(text: string): unknown[] | null {
-  try {
-    return text.startsWith('[') ? JSON.parse(text) : null;
-  } catch {
-    return null;
-  }
 }
 
 function furthestOrder(detail: Detail, history: History): Picture {

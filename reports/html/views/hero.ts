@@ -55,7 +55,6 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   const { result, history, source, cause } = input;
   const sentence = sentenceOf(result, witness);
   const headline = result.valid === false && witness !== null ? witness.headline : null;
-  const shown = [sentence, ...(witness === null ? [] : [witness.message])];
   // Other failures are only counted here; their witnesses are under Checks.
   const failures = invalidInReadingOrder(result.results);
   // A page that opens with an explanation shows the first violation of the explained run instead.
@@ -63,12 +62,11 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     cause === undefined || cause.isPreliminary || deferred.length > 0
       ? likelyCause(result.results, history)
       : undefined;
-  const isListed = (reason: string) =>
-    shown.some((text) => reason.includes(text)) ||
-    (witness !== null && failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
   const others = [
     ...(witness === null ? [] : failures.flatMap((check) => otherAnomalies(check, witness, violation))),
-    ...result.reasons.filter((reason) => !isListed(reason)),
+    ...(witness === null ? result.reasons : reasonsBesideAnomalies(result)).filter(
+      (reason) => reason !== sentence,
+    ),
   ];
   // A conclusion is in time order, so it would open with the violation and end with what clients saw.
   const ordered =
@@ -111,6 +109,14 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     injected: injectedOf(result),
     metrics: metricsOf(result, history),
   };
+}
+
+function reasonsBesideAnomalies({ causes, reasons, results }: RunResult): string[] {
+  if (causes !== undefined)
+    return causes.filter(({ code }) => code !== 'anomaly').map(({ message }) => message);
+  // A run of an older release has only the texts, in which a checker's finding starts with its name.
+  const failures = results.filter(({ valid }) => valid === false);
+  return reasons.filter((reason) => !failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
 }
 
 /** `Duplicated element (12 found by the total-queue check)` */

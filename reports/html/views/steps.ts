@@ -36,7 +36,7 @@ function isHidden({ isRoutine, isFolded }: Step): boolean {
 export function rowOf(step: Step) {
   const { kind, atMs, title, body, response, notes = [], repeats } = step;
   const isOperation = kind === 'operation' || kind === 'result';
-  const [data, parameters] = splitParameters(isOperation ? '' : (body ?? ''));
+  const [data, parameters] = splitParameters(isOperation ? '' : (body ?? ''), step.parametersAt);
   const outcome = isOperation || response === undefined ? '' : ` ⇒ ${response}`;
   return {
     kind,

@@ -168,7 +168,7 @@ export function afterAbsence(
   before: TrackedFailure,
   tonight: Tonight,
 ): { readonly next: TrackedFailure | null; readonly gone: GoneFailure | null } {
-  const { id, subject, reason, signature, cells, run } = before;
+  const { id, subject, checker, reason, signature, cells, run } = before;
   const retry = tonight.retries.find((each) => each.signature === signature);
   const passes = retry?.status === 'fixed';
   const wasTested = passes && !tonight.isIncomplete;
@@ -190,7 +190,7 @@ export function afterAbsence(
     : { nights: sum(before.nights, { failing: 0, runs: 1 }), seeds: sum(before.seeds, seeds) };
   const next = isKept || wasTested ? { ...before, ...change, statuses } : null;
   const title = failureTitle(before);
-  return { next, gone: { id, subject, title, reason, wasTested, evidence: evidence + caveat } };
+  return { next, gone: { id, subject, title, checker, reason, wasTested, evidence: evidence + caveat } };
 }
 
 /** Keeps the open failures first, and then those that were seen last. */

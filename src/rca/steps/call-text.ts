@@ -32,14 +32,21 @@ export function sqlText({ text, protocol }: Call, values: readonly string[] = []
   return payloadText(Buffer.from(line.replace(SQL_CREDENTIAL, '$1…')));
 }
 
-export function sqlRequestText(call: Call): string {
+export interface RequestText {
+  readonly text: string;
+  /** The number of characters at the end of `text` that show the parameters. */
+  readonly parametersLength?: number;
+}
+
+export function sqlRequestText(call: Call): RequestText {
   const sql = sqlText(call);
-  if (call.command !== 'query') return `${call.command} ${sql}`.trim();
-  if (sql === '') return call.facts.kind === 'write' ? '(unknown statement)' : '(empty query)';
-  if (call.parameters.length === 0 || SQL_CREDENTIAL.test(call.text)) return sql;
+  if (call.command !== 'query') return { text: `${call.command} ${sql}`.trim() };
+  if (sql === '') return { text: call.facts.kind === 'write' ? '(unknown statement)' : '(empty query)' };
+  if (call.parameters.length === 0 || SQL_CREDENTIAL.test(call.text)) return { text: sql };
   const half = STATEMENT_LENGTH_MAX / 2;
   const short = sql.length > STATEMENT_LENGTH_MAX ? `${sql.slice(0, half)}…${sql.slice(-half)}` : sql;
-  return limited(`${short} [${call.parameters.map(sqlValueText).join(', ')}]`);
+  const text = limited(`${short} [${call.parameters.map(sqlValueText).join(', ')}]`);
+  return { text, parametersLength: text.length - short.length };
 }
 
 export function sqlValueText(value: Value): string {

@@ -5,6 +5,7 @@ import {
   directOutcome,
   httpBodyText,
   notableHeaders,
+  type RequestText,
   redisRequestText,
   redisValueText,
   sqlErrorText,
@@ -86,14 +87,29 @@ export class Dialogue {
     // MySQL's greeting has no request.
     if (request.start === request.end) return [];
     const { user, id: session } = this.#decoder.session;
-    let text = call.protocol === 'redis' ? redisRequestText(call) : sqlRequestText(call);
+    let { text, parametersLength }: RequestText =
+      call.protocol === 'redis' ? { text: redisRequestText(call) } : sqlRequestText(call);
     if (LOGINS.has(command)) text += ` as ${payloadText(Buffer.from(user ?? ''))}`;
     // In a stream such as replication, no reply is due or none can be recognized.
     if (call.outcome === undefined && this.#decoder.isOpaque('server'))
       return [{ ...request, role: 'data', title: '', body: text }];
     const [verb = '', ...rest] = text.split(' ');
     const [title, body] = [this.#withSession(verb), rest.join(' ')];
-    return [{ ...request, role: 'request', title, body, call, session, isHandshake: isRoutine(call) }];
+    const parameters = parametersLength !== undefined && {
+      parametersAt: Math.max(0, body.length - parametersLength),
+    };
+    return [
+      {
+        ...request,
+        role: 'request',
+        title,
+        body,
+        ...parameters,
+        call,
+        session,
+        isHandshake: isRoutine(call),
+      },
+    ];
   }
 
   #reply(call: Call, next: Call | undefined): Frame[] {

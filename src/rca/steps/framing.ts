@@ -18,6 +18,8 @@ export interface Frame {
   readonly end: number;
   readonly title: string;
   readonly body: string;
+  /** The offset in `body` at which the parameters of a SQL statement start. */
+  readonly parametersAt?: number;
   /** A driver sends it on every new connection. */
   readonly isHandshake?: boolean;
   /** The message announces that the client closes the connection. */

@@ -53,7 +53,7 @@ function titleOf({ role, title, request }: Message): string {
 }
 
 function sentStep(message: Message): Draft {
-  const { from, to, order, timeNs, stack, body, received, request, response } = message;
+  const { from, to, order, timeNs, stack, body, parametersAt, received, request, response } = message;
   return {
     kind: 'message',
     order,
@@ -61,6 +61,7 @@ function sentStep(message: Message): Draft {
     lanes: [from, to],
     title: titleOf(message),
     body,
+    ...(parametersAt !== undefined && { parametersAt }),
     notes: fateOf(message),
     receivedMs: received === undefined ? null : received.timeNs / 1e6,
     stack,
@@ -75,7 +76,7 @@ function sentStep(message: Message): Draft {
 
 function receipts(message: Message): Draft[] {
   if (!isLate(message)) return [];
-  const { from, to, timeNs, body, closing } = message;
+  const { from, to, timeNs, body, parametersAt, closing } = message;
   const received = message.received!;
   const isAbandoned = closing !== undefined && closing.order < received.order && message.role === 'request';
   const abandoned = isAbandoned ? `, and closed the connection at ${at(closing.timeNs)}` : '';
@@ -88,6 +89,7 @@ function receipts(message: Message): Draft[] {
       sender: from,
       title: `receives ${titleOf(message)}`.trim(),
       body,
+      ...(parametersAt !== undefined && { parametersAt }),
       notes: [`${from} sent it at ${at(timeNs)}${abandoned}`],
       stack: [],
       operation: (message.request ?? message).operation,

@@ -79,7 +79,7 @@ function stepContent(step: Draft): StepContent {
 /** The title of a SQL step has the id of its session, which is none of the application's data. */
 function searchedText({ call, title, body = '', response, laterResponse = '' }: Draft): string {
   return call !== undefined && isSql(call)
-    ? `${sqlRequestText(call)} ${sqlReplyText(call)}`
+    ? `${sqlRequestText(call).text} ${sqlReplyText(call)}`
     : textOf({ title, body, response: response ?? laterResponse });
 }
 

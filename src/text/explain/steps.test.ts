@@ -6,7 +6,15 @@ const message = (more) => ({ kind: 'message', atMs: 1, lanes: ['n1', 'n2'], titl
 
 it('cuts long SQL, but not its parameters or its result', () => {
   const body = `jobs SET ${'a = a + 1, '.repeat(50)}b = $1 WHERE id = $2 [a rather long first parameter, 17]`;
-  const lines = linesOf([message({ title: 'UPDATE', body, response: 'UPDATE 1', notes: ['x'.repeat(300)] })]);
+  const lines = linesOf([
+    message({
+      title: 'UPDATE',
+      body,
+      parametersAt: body.indexOf(' ['),
+      response: 'UPDATE 1',
+      notes: ['x'.repeat(300)],
+    }),
+  ]);
   expect(lines[0]).toMatch(
     /UPDATE jobs SET .*….* id = \$2 \[a rather long first parameter, 17\] ⇒ UPDATE 1$/,
   );
@@ -52,5 +60,9 @@ it('keeps the crash and both reads among the hundreds of adds of a witness', () 
 it('shows the whole condition of a long query that is a key step', () => {
   const condition = `WHERE ${'a = 1 AND '.repeat(9)}created > $1 ORDER BY created`;
   const body = `${'column, '.repeat(20)}id FROM t ${condition} [5]`;
-  expect(linesOf([message({ title: 'SELECT', body, emphasis: 'related' })])[1].trim()).toBe(`↳ ${condition}`);
+  expect(
+    linesOf([
+      message({ title: 'SELECT', body, parametersAt: body.indexOf(' ['), emphasis: 'related' }),
+    ])[1].trim(),
+  ).toBe(`↳ ${condition}`);
 });

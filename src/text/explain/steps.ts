@@ -64,15 +64,15 @@ function whatOf(step: Step, named: (text: string) => string, room: number): stri
     const wire = body || response;
     return fitted([title, wire && `  [${wire}]`], room);
   }
-  const [statement, parameters] = splitParameters(body);
+  const [statement, parameters] = splitParameters(step.body ?? '', step.parametersAt);
   const isLabelled = kind === 'file' || kind === 'loss' || kind === 'log';
-  const sent = [title, statement].filter(Boolean).join(isLabelled ? ': ' : ' ');
-  return fitted([sent, parameters, response && ` ⇒ ${response}`], room);
+  const sent = [title, named(statement)].filter(Boolean).join(isLabelled ? ': ' : ' ');
+  return fitted([sent, named(parameters), response && ` ⇒ ${response}`], room);
 }
 
 /** The WHERE clause of a key step, if its line has no room for all of it. */
-function cutCondition({ emphasis, kind, body = '' }: Step, line: string): string {
-  const [condition = ''] = /\bWHERE .*/i.exec(splitParameters(body)[0]) ?? [];
+function cutCondition({ emphasis, kind, body = '', parametersAt }: Step, line: string): string {
+  const [condition = ''] = /\bWHERE .*/i.exec(splitParameters(body, parametersAt)[0]) ?? [];
   return emphasis !== undefined && kind === 'message' && !line.includes(condition) ? condition : '';
 }
 

@@ -49,7 +49,13 @@ export function suiteView(outcome: SuiteOutcome) {
   const cellView = (cell: CellOutcome) => ({
     ...cell,
     name: cellName(cell.id),
-    reason: cell.valid === false ? anomalyMessage({ reason: cell.reason ?? '' }) : cell.reason,
+    reason:
+      cell.valid === false
+        ? anomalyMessage({
+            reason: cell.reason ?? '',
+            checker: failures.find(({ id }) => id === cell.failure)?.checker,
+          })
+        : cell.reason,
     status: cell.isAcknowledged ? ACKNOWLEDGED : verdictLabel(cell.valid),
     ran: seedCount(cell, countText),
     href: cell.report ?? failures.find(({ id }) => id === cell.failure)?.report ?? null,
