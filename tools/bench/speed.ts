@@ -1,151 +1,147 @@
 /**
- * Whole commands, side by side with another build: `FAULTLINE_BASELINE=../faultline-0.1.0 npm run bench --
- * speed`. `FAULTLINE_ROWS` is a regular expression that selects rows. The two builds alternate, so both see
- * the same load on the machine.
+ * Whole commands. `FAULTLINE_BASELINE` is another built checkout, which takes turns with this one.
+ * `FAULTLINE_PORCUPINE` is a checkout of Porcupine with its compiled tests, `porcupine.test`.
+ * `FAULTLINE_ROWS` is a regular expression that selects rows.
  */
-
-import { spawnSync } from 'node:child_process';
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { KeyedRandom } from '../../src/core/random.ts';
-import { exportedText } from '../../src/formats/export.ts';
+import { EXIT } from '../../src/core/verdict/verdict.ts';
 import { PROJECT } from '../paths.ts';
 import { type Bench, median, type Row } from './main.ts';
-import { serialHistory } from './shared/txn-history.ts';
+import { writeEtcdLog, writeTransactions } from './speed/histories.ts';
+import { CLI, faultlineMeter, type Meter, peerMeter, type Usage } from './speed/meters.ts';
+import { type Contender, runInTurns } from './speed/turns.ts';
 
 interface Command {
   readonly what: string;
-  readonly args: string;
+  readonly args: readonly string[];
   readonly repeats: number;
-  /** Writes its input into the working directory. */
+  readonly exitCode?: number;
+  /** By default, a run that is not measured fills the code cache first. */
+  readonly hasEmptyCache?: true;
+  readonly peer?: Contender;
+  /** Writes the command's input into the parent of its working directory. */
   prepare?(directory: string): void;
 }
 
+type Round = Partial<Record<'current' | 'baseline' | 'peer', Usage>>;
+
+const MAIN_COMMAND = 'test raft --nemesis partition,kill --time-limit 60 --seed 2'.split(' ');
+/** The options fix the load and the faults, which each release would otherwise sample in its own way. */
+const SOAK =
+  'soak raft --seeds 30 --jobs 1 --rate 100 --nodes 5 --concurrency 10 --time-limit 20 --no-report ' +
+  '--nemesis partition,kill --nemesis-interval 1.2 --nemesis-targets one,leader,majority --op-timeout 5';
+
 const COMMANDS: readonly Command[] = [
+  { what: "the README's main command", args: MAIN_COMMAND, repeats: 5 },
   {
-    what: 'soak raft, fixed load and faults',
-    args:
-      'soak raft --seeds 40 --jobs 1 --rate 100 --nodes 5 --concurrency 10 --time-limit 20 --no-report ' +
-      '--nemesis partition,kill --nemesis-interval 1.2 --nemesis-targets one,leader,majority --op-timeout 5',
+    what: "the README's main command, with an empty cache",
+    args: MAIN_COMMAND,
     repeats: 3,
+    hasEmptyCache: true,
   },
-  {
-    what: "the README's main command",
-    args: 'test raft --nemesis partition,kill --time-limit 60 --seed 2',
-    repeats: 5,
-  },
+  { what: 'soak raft, 30 seeds', args: SOAK.split(' '), repeats: 3 },
   {
     what: 'check of a 7 kB etcd log',
-    args: 'check etcd.log --no-report',
+    args: ['check', '../etcd.log', '--no-report'],
     repeats: 21,
     prepare: writeEtcdLog,
   },
   {
     what: 'check of 1 M list-append transactions in EDN',
-    args: 'check history.edn --no-report',
+    args: ['check', '../history.edn', '--no-report'],
     repeats: 3,
     prepare: writeTransactions,
   },
 ];
 
-const CLI = 'dist/src/cli.js';
-/**
- * Preloaded into each command and inherited by its workers; its figures include all threads. A worker ends by
- * SIGKILL, so it reports with each message that it sends.
- */
-const PROBE = `if (require('node:worker_threads').isMainThread) {
-  const report = () =>
-    require('node:fs').writeFileSync('usage/' + process.pid, JSON.stringify(process.resourceUsage()));
-  process.on('exit', report);
-  const send = process.send?.bind(process);
-  if (send) process.send = (...all) => (report(), send(...all));
-}`;
-
-/** Like Porcupine's etcd logs: five clients read, write and compare-and-set one register. */
-function writeEtcdLog(directory: string): void {
-  const random = new KeyedRandom(1, 'etcd log');
-  const lines: string[] = [];
-  const log = (...columns: readonly unknown[]) => lines.push(`INFO  jepsen.util - ${columns.join('\t')}\n`);
-  let register: number | 'nil' = 'nil';
-  for (let round = 0; round < 18; round++) {
-    const calls = [0, 1, 2, 3, 4].map((process) => {
-      random.at(5 * round + process);
-      const [f, old, next] = [[':read', ':write', ':cas'][random.int(3)], random.int(5), random.int(5)];
-      const value = f === ':read' ? 'nil' : f === ':write' ? next : `[${old} ${next}]`;
-      log(process, ':invoke', f, value);
-      return { process, f, old, next, value };
-    });
-    for (const { process, f, old, next, value } of calls.reverse()) {
-      const fails = f === ':cas' && register !== old;
-      if (f !== ':read' && !fails) register = next;
-      log(process, fails ? ':fail' : ':ok', f, f === ':read' ? register : value);
-    }
-  }
-  writeFileSync(path.join(directory, 'etcd.log'), lines.join(''));
-}
-
-function writeTransactions(directory: string): void {
-  const history = serialHistory({ txns: 1_000_000, processes: 20, opsMax: 4, writesPerKey: 32 });
-  for (const text of exportedText(history, 'edn')) appendFileSync(path.join(directory, 'history.edn'), text);
-}
-
-function usageOf(root: string, { args }: Command, cwd: string) {
-  const argv = ['--require', './probe.cjs', path.join(root, CLI), ...args.split(' ')];
-  const reports = path.join(cwd, 'usage');
-  rmSync(reports, { recursive: true, force: true });
-  mkdirSync(reports);
-  const { status, stdout, stderr } = spawnSync(process.execPath, argv, { cwd, encoding: 'utf8' });
-  if (status !== 0) throw new Error(`${root}: faultline ${args} exited with ${status}\n${stdout}${stderr}`);
-  const usages = readdirSync(reports).map(
-    (pid) => JSON.parse(readFileSync(path.join(reports, pid), 'utf8')) as NodeJS.ResourceUsage,
-  );
+/** Porcupine's tests leave out the one empty log, and take a failed compare-and-set as an observation. */
+function porcupineCommand(checkout: string): Command {
+  const directory = path.join(checkout, 'test_data/jepsen');
+  const logs = readdirSync(directory)
+    .map((name) => path.join(directory, name))
+    .filter((file) => statSync(file).size > 0);
   return {
-    cpuS: usages.reduce((sum, usage) => sum + usage.userCPUTime + usage.systemCPUTime, 0) / 1e6,
-    peakMb: Math.max(...usages.map(({ maxRSS }) => maxRSS)) / 1024,
+    what: `check of Porcupine's ${logs.length} etcd logs`,
+    args: ['check', ...logs, '-o', 'failObserves=true', '--no-report'],
+    repeats: 9,
+    exitCode: EXIT.invalid,
+    peer: { argv: ['./porcupine.test', '-test.run', '^TestEtcdJepsen'], cwd: checkout },
   };
 }
 
-function rowOf(command: Command, baseline: string, directory: string): Row {
+async function measureRound(meters: Readonly<Record<string, Meter>>): Promise<Round> {
+  const endings = await runInTurns(Object.values(meters));
+  const usages = Object.entries(meters).map(([name, meter], i) => {
+    const { exitCode, output } = endings[i]!;
+    if (exitCode !== meter.exitCode)
+      throw new Error(`${meter.argv.join(' ')} exited with ${exitCode}\n${output}`);
+    return [name, meter.usage(endings[i]!)];
+  });
+  return Object.fromEntries(usages);
+}
+
+async function rowOf(command: Command, baseline: string | undefined, directory: string): Promise<Row> {
+  const { what, args, repeats, exitCode = EXIT.valid, hasEmptyCache, peer } = command;
+  const meter = (root: string, name: string): Meter => {
+    const cwd = path.join(directory, name);
+    if (hasEmptyCache) rmSync(cwd, { recursive: true, force: true });
+    return faultlineMeter(root, cwd, args, exitCode);
+  };
+  const builds = (): Record<string, Meter> => ({
+    current: meter(PROJECT, 'current'),
+    ...(baseline !== undefined && { baseline: meter(baseline, 'baseline') }),
+  });
   command.prepare?.(directory);
-  const pairs = Array.from({ length: command.repeats }, () => ({
-    before: usageOf(baseline, command, directory),
-    now: usageOf(PROJECT, command, directory),
-  }));
-  const figure = (of: (pair: (typeof pairs)[number]) => number) => median(pairs.map(of));
-  return {
-    what: command.what,
-    figures: {
-      baselineCpuS: figure(({ before }) => before.cpuS),
-      cpuS: figure(({ now }) => now.cpuS),
-      speedup: figure(({ before, now }) => before.cpuS / now.cpuS),
-      baselinePeakMb: figure(({ before }) => before.peakMb),
-      peakMb: figure(({ now }) => now.peakMb),
-    },
+  if (!hasEmptyCache) await measureRound(builds());
+  const rounds: Round[] = [];
+  while (rounds.length < repeats)
+    rounds.push(await measureRound({ ...builds(), ...(peer && { peer: peerMeter(peer) }) }));
+
+  const figure = (of: (round: Required<Round>) => number): number =>
+    median((rounds as Required<Round>[]).map(of));
+  const figures: Record<string, number> = {
+    cpuS: figure(({ current }) => current.cpuS),
+    peakMb: figure(({ current }) => current.peakMb!),
   };
+  if (baseline !== undefined) {
+    figures.baselineCpuS = figure((round) => round.baseline.cpuS);
+    figures.baselinePeakMb = figure((round) => round.baseline.peakMb!);
+    figures.speedup = figure((round) => round.baseline.cpuS / round.current.cpuS);
+  }
+  if (peer !== undefined) {
+    figures.peerCpuS = figure((round) => round.peer.cpuS);
+    figures.timesPeer = figure((round) => round.current.cpuS / round.peer.cpuS);
+  }
+  return { what, figures };
+}
+
+/** The directory that an environment variable names, if it is set. */
+function checkoutIn(variable: string, builtFile: string): string | undefined {
+  const directory = process.env[variable];
+  if (directory === undefined) return undefined;
+  if (!existsSync(path.join(directory, builtFile)))
+    throw new Error(`${variable} must name a checkout that has ${builtFile}`);
+  return path.resolve(directory);
 }
 
 const speed: Bench = {
   about:
-    'CPU time and peak memory of whole commands, beside the build in FAULTLINE_BASELINE; medians of alternating runs.',
+    'CPU time and peak memory of whole commands; medians of rounds in which the compared commands take turns.',
   async measure() {
-    const { FAULTLINE_BASELINE: baseline, FAULTLINE_ROWS: rows = '' } = process.env;
-    if (baseline === undefined || !existsSync(path.join(baseline, CLI)))
-      throw new Error(`set FAULTLINE_BASELINE to a built checkout of faultline, one that has ${CLI}`);
+    const baseline = checkoutIn('FAULTLINE_BASELINE', CLI);
+    const porcupine = checkoutIn('FAULTLINE_PORCUPINE', 'porcupine.test');
+    if (porcupine === undefined)
+      console.error("Porcupine's logs are not measured, because FAULTLINE_PORCUPINE is not set.");
+    const commands = porcupine === undefined ? COMMANDS : [...COMMANDS, porcupineCommand(porcupine)];
+    const selection = new RegExp(process.env.FAULTLINE_ROWS ?? '');
     const directory = mkdtempSync(path.join(tmpdir(), 'faultline-bench-'));
     try {
-      writeFileSync(path.join(directory, 'probe.cjs'), PROBE);
-      const selected = COMMANDS.filter(({ what }) => new RegExp(rows).test(what));
-      return selected.map((command) => rowOf(command, path.resolve(baseline), directory));
+      const rows: Row[] = [];
+      for (const command of commands)
+        if (selection.test(command.what)) rows.push(await rowOf(command, baseline, directory));
+      return rows;
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
