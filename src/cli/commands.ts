@@ -450,7 +450,7 @@ const heal: CommandSpec = {
 const cache: CommandSpec = {
   name: 'cache',
   positionals: {},
-  summary: "List or clear the simulator's cached images and prepared disks",
+  summary: 'List or clear the cached images, prepared disks and compiled code',
   groups: {
     'Cache:': { clear: { doc: 'Remove them, except images that a running command uses' } },
     'General:': GENERAL_OPTIONS,

@@ -1,8 +1,8 @@
 /** Remembers in the user's cache directory which descriptions have passed their check. */
 import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import path from 'node:path';
+import { cacheDirectory } from '../cache-directory.ts';
 
 const RECORDS_MAX = 500;
 
@@ -13,8 +13,7 @@ export class PassRecord {
   /** `inputs` and the content of the target's file identify the check. */
   constructor(targetFile: string, inputs: unknown) {
     const content = statSync(targetFile).isFile() ? readFileSync(targetFile, 'utf8') : targetFile;
-    const cache = process.env.XDG_CACHE_HOME || path.join(homedir(), '.cache');
-    this.#file = path.join(cache, 'faultline', 'checked', hash('sha256', JSON.stringify([content, inputs])));
+    this.#file = path.join(cacheDirectory('checked'), hash('sha256', JSON.stringify([content, inputs])));
   }
 
   get exists(): boolean {

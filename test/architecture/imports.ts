@@ -71,8 +71,9 @@ function literal(node: Node): string | undefined {
   return first!.value.cooked.startsWith('.') ? `${first!.value.cooked}.ts` : undefined;
 }
 
-/** The project-relative path that a relative specifier resolves to. */
+/** The project-relative path that a relative specifier resolves to, or the source of our own bundle. */
 export function resolved(source: Source, specifier: string): string | undefined {
+  if (specifier === '#startup') return 'src/startup.ts';
   if (!specifier.startsWith('.')) return undefined;
   return path.posix.join(path.posix.dirname(source.path), specifier);
 }

@@ -30,6 +30,7 @@ const DEPLOYMENTS = [
   'real',
   'clients',
   'roles',
+  'cache',
 ];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
@@ -44,6 +45,8 @@ export const LAYERS: readonly Layer[] = [
   { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
   { name: 'core', files: /^src\/core\//, imports: [] },
   { name: 'inputs', files: /^src\/input-files\.ts$/, imports: [] },
+  { name: 'cache', files: /^src\/cache-directory\.ts$/, imports: [] },
+  { name: 'startup', files: /^src\/startup[./]/, imports: ['cache'] },
   { name: 'views', files: /^src\/views\//, imports: ['core'] },
   { name: 'protocols', files: /^src\/protocols\//, imports: ['core'] },
   { name: 'kernel', files: /^src\/sim\/kernel\//, imports: ['core', 'sim'] },
@@ -78,7 +81,7 @@ export const LAYERS: readonly Layer[] = [
   },
   { name: 'host', files: /^src\/host[./]/, imports: [...ENV, 'real', 'catalog'] },
   { name: 'text', files: /^src\/text\//, imports: ['core', 'views', 'rca'] },
-  { name: 'engine', files: /^src\/engine\//, imports: [...ENGINE, 'node'] },
+  { name: 'engine', files: /^src\/engine\//, imports: [...ENGINE, 'node', 'startup'] },
   { name: 'api', files: /^src\/api\//, imports: [...ENGINE, 'engine'] },
   {
     name: 'cli',
@@ -93,6 +96,8 @@ export const LAYERS: readonly Layer[] = [
       'serve',
       'inputs',
       'runtimes',
+      'cache',
+      'startup',
     ],
   },
 ];

@@ -3,7 +3,7 @@
  * none, starts fast. Node's built-in modules are restricted to the layers that do I/O; programs and pure code
  * use `Env`.
  */
-import { edgesFrom, type Import, importsOf } from './imports.ts';
+import { edgesFrom, type Import, importsOf, resolved } from './imports.ts';
 import { IN_PODS } from './layers.ts';
 import type { Project, Source, Violation } from './project.ts';
 
@@ -18,7 +18,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   'tar-stream': { home: /^src\/deployments\/(compose|docker|images)\//, heavy: true },
   ssh2: { home: /^src\/deployments\/ssh[./]/, heavy: true },
   yargs: { home: /^src\/cli[./]/, heavy: false },
-  acorn: { home: /^src\/(rca\/instrument|runtimes\/node\/loader)\//, heavy: true },
+  acorn: { home: /^src\/(startup|rca\/instrument|runtimes\/node\/loader)\//, heavy: true },
   yaml: { home: /^src\/(cli[./]|catalog\/)/, heavy: true },
   'js-yaml': { home: /^src\/cli\/init\//, heavy: true },
   valibot: { home: /^(src|checkers)\//, heavy: false },
@@ -72,6 +72,8 @@ const LAYERS = [
   'api',
   'host',
   'cli',
+  'startup',
+  'cache-directory',
 ];
 /** Where `node:*` may be imported. */
 const MACHINE = new RegExp(`^(reports|targets/external|src/(${LAYERS.join('|')}))[-./]`);
@@ -100,7 +102,7 @@ export function libraries(project: Project): Violation[] {
   const product = project.code.filter((source) => isProduct(source));
   const misplaced = product.flatMap((source) =>
     importsOf(source)
-      .filter((each) => !each.specifier.startsWith('.') && each.kind !== 'url')
+      .filter((each) => resolved(source, each.specifier) === undefined && each.kind !== 'url')
       .flatMap((each) => misplacedImport(source, each)),
   );
   return [

@@ -197,6 +197,7 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     onTestFinished(() => void vi.stubEnv('XDG_CACHE_HOME', previous));
     vi.stubEnv('XDG_CACHE_HOME', path.join(user.dir, 'cache'));
     user.write('cache/faultline/prepared/abc', 'disk');
+    user.write('cache/faultline/code/a.v8', 'bytecode');
     const { id } = await tinyImage({ entries: [{ name: 'file', content: 'x' }] });
     closeImages();
     expect((await user.run('cache')).stdout).toMatch(
@@ -205,9 +206,10 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     expect(await user.runJson('cache')).toMatchObject({
       images: [{ id, references: ['docker.io/library/tiny:latest'], bytes: 4096 }],
       preparedDisks: [{ name: 'abc', bytes: 4 }],
+      codeBytes: 8,
     });
     const cleared = await user.runJson('cache --clear');
-    expect(cleared).toMatchObject({ exitCode: 0, images: [], preparedDisks: [], freedBytes: 4100 });
+    expect(cleared).toMatchObject({ exitCode: 0, images: [], preparedDisks: [], freedBytes: 4108 });
     expect(readdirSync(path.join(user.dir, 'cache/faultline/images/layers'))).toEqual([]);
   },
 };

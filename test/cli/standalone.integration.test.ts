@@ -9,16 +9,16 @@ import { COMMAND, User } from './user.ts';
 
 const STALE = path.join(import.meta.dirname, '../fixtures/histories/csv/history.csv');
 
-/** The URLs of the ES modules that a command loads. */
+/** The URLs of the scripts and modules that a command compiles, whichever loader reads them. */
 async function loadedBy(args: readonly string[], exitCode: number): Promise<string[]> {
-  const hooks = `import { appendFileSync } from 'node:fs';
-      export const load = (url, context, next) =>
-        (appendFileSync('loaded', url + '\\n'), next(url, context));`;
   const user = new User({
-    'hooks.mjs': hooks,
-    'register.mjs': "import { register } from 'node:module'; register('./hooks.mjs', import.meta.url);",
+    'observer.cjs': `const session = new (require('node:inspector').Session)();
+      session.connect();
+      session.post('Debugger.enable');
+      session.on('Debugger.scriptParsed', ({ params }) =>
+        require('node:fs').appendFileSync('loaded', params.url + '\\n'));`,
   });
-  const argv = ['--import', './register.mjs', COMMAND, ...args];
+  const argv = ['--require', './observer.cjs', COMMAND, ...args];
   expect((await execa(process.execPath, argv, { cwd: user.dir, reject: false })).exitCode).toBe(exitCode);
   return user
     .read('loaded')

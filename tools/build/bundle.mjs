@@ -1,13 +1,15 @@
 /**
- * Writes `dist/bundle`: one file for each module in `entries/`, and the manifest for `faultline list`. Node
- * takes about a millisecond to load a module; `faultline check` has 600, and d3 more than 500. Other commands
- * stay unbundled, because user modules must share one copy of the SDK with them; src/cli/standalone.ts
- * decides which copy runs. The code finds the libraries through `imports` in package.json.
+ * Writes `dist/bundle`: one file for each module in `entries/`, the table of src/startup.ts, and the manifest
+ * for `faultline list`. `faultline check` has 600 modules and d3 more than 500, and one file loads fastest.
+ * Other commands stay unbundled, because user modules must share one copy of the SDK with them;
+ * src/cli/standalone.ts decides which copy runs. The code finds the libraries through `imports` in
+ * package.json.
  */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { licencesOf } from './licences.mjs';
+import { writeModuleTable } from './module-table.mjs';
 
 const DIST = path.resolve('dist');
 const OUTDIR = path.join(DIST, 'bundle');
@@ -30,6 +32,7 @@ async function bundle() {
       resolve: { alias: { d3: beside('substitutes/d3.mjs'), jsdom: beside('substitutes/chart-dom.mjs') } },
     }),
     writeBundle('entries/handlebars.mjs'),
+    writeBundle('entries/startup.mjs'),
     // CommonJS, because a decoder loads it synchronously when it meets its first SQL statement.
     writeBundle('entries/sql-tokenizer.mjs', { resolve: { alias: { 'sql-formatter/lexer': lexer } } }, 'cjs'),
     writeBundle('entries/redis-commands.mjs', {}, 'cjs'),
@@ -43,6 +46,7 @@ async function bundle() {
   writeFileSync(path.join(OUTDIR, 'LICENSES.txt'), licencesOf(inputs.flat()));
   const { writeManifest } = await import(pathToFileURL(path.join(DIST, 'src/cli/listing.js')).href);
   await writeManifest();
+  await writeModuleTable(DIST);
 }
 
 /**

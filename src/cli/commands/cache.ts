@@ -1,6 +1,10 @@
-/** `faultline cache`: lists or removes the images and prepared disks in the user's cache directory. */
+/**
+ * `faultline cache`: lists or removes the images, prepared disks and compiled code in the user's cache
+ * directory.
+ */
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { cacheDirectory } from '../../cache-directory.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import {
@@ -12,15 +16,20 @@ import {
 } from '../../deployments/images/eviction.ts';
 import { shortDigest } from '../../deployments/images/layout.ts';
 import { familiarReference } from '../../deployments/images/reference.ts';
-import { cacheDirectory } from '../../deployments/sim/cache-directory.ts';
 import { plural } from '../../text/format.ts';
 import type { Command } from '../command.ts';
+
+interface CachedFile {
+  readonly name: string;
+  readonly bytes: number;
+}
 
 interface Contents {
   readonly images: readonly ListedImage[];
   readonly imageBytes: number;
-  readonly disks: readonly { readonly name: string; readonly bytes: number }[];
+  readonly disks: readonly CachedFile[];
   readonly diskBytes: number;
+  readonly codeBytes: number;
 }
 
 const NAME_COLUMNS = 12;
@@ -33,8 +42,8 @@ export const cache: Command = async (options, { terminal }) => {
   const isClearing = options.flag('clear');
   const before = inCache(directory, contents);
   const after = isClearing ? inCache(directory, cleared) : before;
-  const { images, imageBytes, disks, diskBytes } = after;
-  const freedBytes = Math.max(0, before.imageBytes + before.diskBytes - imageBytes - diskBytes);
+  const { images, imageBytes, disks, diskBytes, codeBytes } = after;
+  const freedBytes = Math.max(0, totalBytes(before) - totalBytes(after));
   if (isClearing) {
     terminal.out(`freed ${size(freedBytes)} in ${directory}`);
     if (images.length > 0)
@@ -49,6 +58,7 @@ export const cache: Command = async (options, { terminal }) => {
       ...images.map(imageLine),
       `${plural(disks.length, 'prepared disk')}: ${size(diskBytes)}`,
       ...disks.map(({ name, bytes }) => line(name, bytes)),
+      `faultline's compiled code: ${size(codeBytes)}`,
     ]);
   return {
     exitCode: EXIT.valid,
@@ -58,6 +68,7 @@ export const cache: Command = async (options, { terminal }) => {
       imageBytes,
       imageLimitBytes,
       preparedDisks: disks,
+      codeBytes,
       freedBytes,
     },
   };
@@ -74,18 +85,30 @@ function inCache(directory: string, action: () => Contents): Contents {
 
 function contents(): Contents {
   const images = listImages();
-  const prepared = cacheDirectory('prepared');
-  const disks = (existsSync(prepared) ? readdirSync(prepared) : []).map((name) => ({
+  const disks = cachedFiles(cacheDirectory('prepared'));
+  const codeBytes = fileBytes(cachedFiles(cacheDirectory('code')));
+  return { images, imageBytes: bytesOf(images), disks, diskBytes: fileBytes(disks), codeBytes };
+}
+
+function cachedFiles(directory: string): CachedFile[] {
+  return (existsSync(directory) ? readdirSync(directory) : []).map((name) => ({
     name,
-    bytes: statSync(path.join(prepared, name), { throwIfNoEntry: false })?.size ?? 0,
+    bytes: statSync(path.join(directory, name), { throwIfNoEntry: false })?.size ?? 0,
   }));
-  const diskBytes = disks.reduce((sum, { bytes }) => sum + bytes, 0);
-  return { images, imageBytes: bytesOf(images), disks, diskBytes };
+}
+
+function fileBytes(files: readonly CachedFile[]): number {
+  return files.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+function totalBytes({ imageBytes, diskBytes, codeBytes }: Contents): number {
+  return imageBytes + diskBytes + codeBytes;
 }
 
 function cleared(): Contents {
   clearImages();
-  rmSync(cacheDirectory('prepared'), { recursive: true, force: true });
+  for (const name of ['prepared', 'code'] as const)
+    rmSync(cacheDirectory(name), { recursive: true, force: true });
   return contents();
 }
 

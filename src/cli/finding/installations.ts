@@ -5,9 +5,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { cacheDirectory } from '../../cache-directory.ts';
 import type { NativeInput } from '../../core/fingerprint.ts';
 import { ROOT } from '../../deployments/linux/package-root.ts';
-import { cacheDirectory } from '../../deployments/sim/cache-directory.ts';
 import { fingerprintField } from '../../engine/fingerprint.ts';
 import { findInPath } from '../../runtimes/host-programs.ts';
 import { manifestFields } from '../../runtimes/package-manifest.ts';

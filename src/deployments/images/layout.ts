@@ -4,8 +4,8 @@
  */
 import * as fs from 'node:fs';
 import path from 'node:path';
+import { cacheDirectory } from '../../cache-directory.ts';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
-import { cacheDirectory } from '../sim/cache-directory.ts';
 
 /**
  * `layers` has a directory per diff id, `indexes` a file per image id, `sources` a file per archive or engine

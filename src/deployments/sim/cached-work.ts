@@ -7,10 +7,10 @@ import * as fs from 'node:fs';
 import path from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import { constants, gunzipSync, gzipSync } from 'node:zlib';
+import { cacheDirectory } from '../../cache-directory.ts';
 import { buildDigest } from '../../runtimes/native/tracer/addon.ts';
 import { REAL_DISK } from '../../runtimes/real-disk.ts';
 import type { LowerLayer } from '../../sim/kernel/fs/file-tree.ts';
-import { cacheDirectory } from './cache-directory.ts';
 
 const FILES_MAX = 32;
 const IN_MEMORY_MAX = 8;

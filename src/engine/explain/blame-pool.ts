@@ -5,6 +5,7 @@ import type { Catalog } from '../../catalog.ts';
 import { BROKEN, type Outcome, type Probe } from '../../rca/blame/experiment.ts';
 import { type Blame, type BlameCase, blame } from '../../rca/blame.ts';
 import { traitsOf } from '../../target/kinds.ts';
+import { HOOKABLE_PROCESSES } from '../pool/launcher.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import type { TimeBudget } from '../time-budget.ts';
 import type { BlameJob } from './experiment-runner.ts';
@@ -26,6 +27,7 @@ export class BlamePool {
     this.#onRun = onRun;
     this.#pool = new WorkerPool({
       module: MODULE,
+      launcher: HOOKABLE_PROCESSES,
       size: jobs,
       purpose: 'patches the program',
       timeoutMs,

@@ -1,28 +1,18 @@
 /** Instruments the modules of targets as they are loaded, by Node or by the simulator's own loader. */
 import { existsSync, readFileSync } from 'node:fs';
-import Module, { type LoadFnOutput, type LoadHook, type LoadHookContext, SourceMap } from 'node:module';
+import Module, { type LoadFnOutput, type LoadHook, SourceMap } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { instrumented, type Locate } from '../../rca/instrument/instrument.ts';
+import { SYNC_HOOKS } from '../../startup/sync-hooks.ts';
 
 const PACKAGE = fileURLToPath(new URL('../../..', import.meta.url));
 const OWN_CODE = /^(dist[\\/])?(src|bundle)[\\/]/;
 
-/** The first version of Node that deprecates `module.register`. */
-const SYNC_HOOKS_FROM = 26;
-
-type SyncLoad = (url: string, context: LoadHookContext) => LoadFnOutput;
-
-interface SyncHooks {
-  registerHooks(hooks: {
-    load(url: string, context: LoadHookContext, nextLoad: SyncLoad): LoadFnOutput;
-  }): void;
-}
-
 export function instrumentTargets(): void {
-  if (Number.parseInt(process.versions.node, 10) < SYNC_HOOKS_FROM) Module.register(import.meta.url);
+  if (SYNC_HOOKS === undefined) Module.register(import.meta.url);
   else
-    (Module as unknown as SyncHooks).registerHooks({
+    SYNC_HOOKS.registerHooks({
       load: (url, context, nextLoad) => rewritten(url, nextLoad(url, context)),
     });
 }

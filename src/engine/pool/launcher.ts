@@ -27,14 +27,23 @@ export interface WorkerLauncher {
   start<Job, Result>(module: string, listener: WorkerListener<Result>): WorkerHandle<Job>;
 }
 
-export const CHILD_PROCESSES: WorkerLauncher = {
-  workersMax: Number.POSITIVE_INFINITY,
-  start(module, { onMessage, onExit }) {
-    // What a user's module prints goes to standard error, and stays out of the result.
-    const child = fork(MAIN, [module], { stdio: ['ignore', 2, 2, 'ipc'], execArgv: workerExecArgv() });
-    child.on('message', onMessage);
-    child.on('error', (error) => onExit(error.message));
-    child.on('exit', (code, signal) => onExit(signal ?? `exit code ${code}`));
-    return { send: (message) => child.send(message), kill: () => killWorker(child) };
-  },
-};
+export const CHILD_PROCESSES: WorkerLauncher = childProcesses('own');
+/** These workers start more slowly. Node loads their modules, so its hooks can change a bundled target. */
+export const HOOKABLE_PROCESSES: WorkerLauncher = childProcesses('node');
+
+function childProcesses(loader: 'own' | 'node'): WorkerLauncher {
+  return {
+    workersMax: Number.POSITIVE_INFINITY,
+    start(module, { onMessage, onExit }) {
+      // What a user's module prints goes to standard error, and stays out of the result.
+      const child = fork(MAIN, [module, loader], {
+        stdio: ['ignore', 2, 2, 'ipc'],
+        execArgv: workerExecArgv(),
+      });
+      child.on('message', onMessage);
+      child.on('error', (error) => onExit(error.message));
+      child.on('exit', (code, signal) => onExit(signal ?? `exit code ${code}`));
+      return { send: (message) => child.send(message), kill: () => killWorker(child) };
+    },
+  };
+}

@@ -12,6 +12,11 @@ it('may be tuned while the optimizing compiler is at work', () => {
   const script = `
     import { setFlagsFromString } from 'node:v8';
     import { tuneForSingleRun } from '${module}';
+    const defaults = [
+      '--max-inlined-bytecode-size=460 --max-inlined-bytecode-size-cumulative=920 --turbo-loop-peeling',
+      '--semi-space-growth-factor=2 --parallel-scavenge',
+      ...(process.version.startsWith('v20.') ? ['--no-turbo-force-mid-tier-regalloc'] : []),
+    ];
     const step = 'x = (x * 3 + 1) % 1009;'.repeat(8);
     for (let n = 0; n < 100; n++) {
       const loop = 'for (let i = 0; i < 50; i++) x = g(x) + g(i) + ' + n;
@@ -20,7 +25,8 @@ it('may be tuned while the optimizing compiler is at work', () => {
       for (let i = 0; i < 600; i++) {
         f(i);
         if (i % 2 === 0) tuneForSingleRun();
-        else setFlagsFromString('--max-inlined-bytecode-size=460 --max-inlined-bytecode-size-cumulative=920');
+        else defaults.forEach((flag) => setFlagsFromString(flag));
+        globalThis.garbage = new Array(500).fill(i);
       }
     }`;
   const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script]);

@@ -4,6 +4,9 @@
  * inlining the same functions many times.
  */
 import { setFlagsFromString } from 'node:v8';
+import { saveCodeCache } from '../../startup/running.ts';
+
+const IS_NODE_20 = process.versions.node.startsWith('20.');
 
 const WORKER_FLAGS = [
   '--max-inlined-bytecode-size=200',
@@ -15,10 +18,19 @@ const WORKER_FLAGS = [
 ];
 
 /**
- * Never lower `--max-inlined-bytecode-size` in a running process: V8 aborts if a function that its compiler
- * thread has chosen to inline no longer fits.
+ * These flags change in a running process, which is safe only if V8 reads them once for each compilation or
+ * collection. V8 aborts after a change of how it marks objects. It also aborts if
+ * `--max-inlined-bytecode-size` is lowered, and a function that its compiler thread has chosen to inline no
+ * longer fits.
  */
-const SINGLE_RUN_FLAG = '--max-inlined-bytecode-size-cumulative=60';
+const SINGLE_RUN_FLAGS = [
+  '--max-inlined-bytecode-size-cumulative=60',
+  '--no-turbo-loop-peeling',
+  '--semi-space-growth-factor=16',
+  '--no-parallel-scavenge',
+  // Later versions of V8 lack this faster register allocator.
+  ...(IS_NODE_20 ? ['--turbo-force-mid-tier-regalloc'] : []),
+];
 
 /** Node's options for a worker: those of this process come last and win, but not its `--eval` script. */
 export function workerExecArgv(own: readonly string[] = process.execArgv): string[] {
@@ -32,7 +44,7 @@ export function workerExecArgv(own: readonly string[] = process.execArgv): strin
  * no longer use the code cache of its own modules.
  */
 export function tuneForSingleRun(): void {
-  setFlagsFromString(SINGLE_RUN_FLAG);
+  setFlags(SINGLE_RUN_FLAGS.join(' '));
 }
 
 /**
@@ -40,6 +52,12 @@ export function tuneForSingleRun(): void {
  * optimizing. The V8 of later Node versions has no such flag, so there it inlines less instead.
  */
 export function tuneForSmallTasks(): void {
-  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1000000');
+  if (IS_NODE_20) setFlags('--interrupt-budget=1000000');
   else tuneForSingleRun();
+}
+
+/** The next process loads the present modules under the present flags, so their code is saved first. */
+function setFlags(flags: string): void {
+  saveCodeCache();
+  setFlagsFromString(flags);
 }
