@@ -11,7 +11,7 @@ import { checkReadings } from '../../engine/check/readings.ts';
 import { notesOf, warningsOf, writeCheckReport } from '../../engine/check/report.ts';
 import type { Context } from '../../engine/context.ts';
 import { type LoadedHistory, loadReadings } from '../../engine/history-source.ts';
-import { tuneForSmallTasks } from '../../engine/pool/v8-flags.ts';
+import { tuneForSingleRun } from '../../engine/pool/v8-flags.ts';
 import { areDistinct, type Clients } from '../../formats/processes.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { checkOutput } from '../../store/output-file.ts';
@@ -82,7 +82,7 @@ async function checkAll(
   const outcomes: CommandOutcome[] = [];
   const clients: Clients[] = [];
   const stems = reportStems(names);
-  if (names.every(isSmallFile)) tuneForSmallTasks();
+  if (names.every(isSmallFile)) tuneForSingleRun();
   for (const [i, name] of names.entries()) {
     try {
       const outcome = await checkOne({ names: [name], stem: stems[i]! }, options, session);

@@ -40,24 +40,11 @@ export function workerExecArgv(own: readonly string[] = process.execArgv): strin
 }
 
 /**
- * For a process that ends after a run or two. Call it as late as possible: once a flag has changed, Node can
- * no longer use the code cache of its own modules.
+ * For a process that ends after a run or two, or after checking small files. Call it as late as possible:
+ * once a flag has changed, Node can no longer use the code cache of its own modules.
  */
 export function tuneForSingleRun(): void {
-  setFlags(SINGLE_RUN_FLAGS.join(' '));
-}
-
-/**
- * For many small tasks, which warm up many functions and keep few busy: only the busy ones are worth
- * optimizing. The V8 of later Node versions has no such flag, so there it inlines less instead.
- */
-export function tuneForSmallTasks(): void {
-  if (IS_NODE_20) setFlags('--interrupt-budget=1000000');
-  else tuneForSingleRun();
-}
-
-/** The next process loads the present modules under the present flags, so their code is saved first. */
-function setFlags(flags: string): void {
+  // The next process loads the present modules under the present flags, so their code is saved first.
   saveCodeCache();
-  setFlagsFromString(flags);
+  setFlagsFromString(SINGLE_RUN_FLAGS.join(' '));
 }
