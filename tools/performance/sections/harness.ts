@@ -4,6 +4,8 @@ import { grouped } from '../../../src/text/format.ts';
 import type { Figure, Section } from '../figure.ts';
 
 const SIZES: readonly number[] = [100_000, 1_000_000];
+const ETCD_LOGS = "check of Porcupine's 102 etcd logs";
+const COMMAND_COST = '{cpuS} s, {peakMb} MB';
 const CHECK_COST = '{cpuMs} ms, {peakMb} MB';
 
 /** Figures whose rows have names that can serve as labels. */
@@ -19,16 +21,25 @@ const commands: Section = {
     {
       bench: 'speed',
       minutes: 4,
-      figures: rowFigures(
-        [
-          "the README's main command",
-          'soak raft, 30 seeds',
-          'check of a 7 kB etcd log',
-          'check of 1 M list-append transactions in EDN',
-          "check of Porcupine's 102 etcd logs",
-        ],
-        { text: '{cpuS} s, {peakMb} MB' },
-      ),
+      figures: [
+        ...rowFigures(
+          [
+            "the README's main command",
+            "the README's main command, with an empty cache",
+            'soak raft, 30 seeds',
+            'check of a 7 kB etcd log',
+            'check of 1 M list-append transactions in EDN',
+          ],
+          { text: COMMAND_COST },
+        ),
+        {
+          label: ETCD_LOGS,
+          row: ETCD_LOGS,
+          text: COMMAND_COST,
+          peer: { row: ETCD_LOGS, text: "Porcupine's tests: {peerCpuS} s" },
+          goals: [{ text: "The peer's time", of: 'timesPeer', max: 1 }],
+        },
+      ],
     },
   ],
 };
