@@ -85,3 +85,18 @@ it('shrinking may remove such a fault or make it negligible, but a remaining one
   expect(scheduled([NEGLIGIBLE], shrunk)).toEqual([true]);
   expect(scheduled([{ effectCount: 0 }], shrunk)).toEqual(['unknown', 'missed-aim']);
 });
+
+it('a failure without any success has tested something', () => {
+  const reasons = (result, fields) =>
+    verdictOfRun({
+      scenario: { nemeses: [], ...fields },
+      history: History.of([]),
+      faults: [],
+      results: [result],
+      evidence: {},
+    }).reasons;
+  const shrunk = { file: 'shrunk.json' };
+  expect(reasons(FAILED, shrunk)).toEqual(['any: x is lost']);
+  expect(reasons(FAILED)).toEqual(['any: x is lost', 'no operation succeeded']);
+  expect(reasons(PASSED, shrunk)).toEqual(['no operation succeeded, so nothing was tested']);
+});

@@ -172,9 +172,15 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
   const diagnostics = (run.evidence.lastWords ?? []).map(
     (message): Reason => ({ code: 'diagnostic', message }),
   );
+  const hasAnomaly = run.results.some(({ valid }) => valid === false);
+  // A failure may need no operation, as when shrinking has removed them all from a crash.
+  if (hasAnomaly && last.invokedNs === undefined && isShrunk(run.scenario)) return [];
   if (last.okNs === undefined)
     return [
-      { code: 'nothing-succeeded', message: 'no operation succeeded, so nothing was tested' },
+      {
+        code: 'nothing-succeeded',
+        message: `no operation succeeded${hasAnomaly ? '' : ', so nothing was tested'}`,
+      },
       ...commonErrors(run, isCutShort),
       ...diagnostics,
     ];
@@ -184,7 +190,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
     return [{ code: 'not-recovered', message }, ...diagnostics];
   }
   // An anomaly decides the verdict, and often explains the outage.
-  if (isShrunk(run.scenario) || run.results.some(({ valid }) => valid === false)) return [];
+  if (isShrunk(run.scenario) || hasAnomaly) return [];
   const healedMs = lastHealMs(run.faults);
   if (last.servedNs! / 1e6 >= healedMs) return [];
   const what =
