@@ -40,6 +40,7 @@ describe('the files of a finding', () => {
       'app/word': 'made up',
       'app/tls.pem': ['-----BEGIN', 'PRIVATE KEY-----'].join(' '),
       'app/rows.db': '\0',
+      'app/.docker/config.json': '{ "auths": {} }',
       'app/node_modules/a/index.js': '',
       '../elsewhere/file': '',
     });
@@ -61,12 +62,21 @@ describe('the files of a finding', () => {
       'app/alias': 'environment',
       'app/word': 'key',
       'app/tls.pem': 'key',
+      'app/.docker/config.json': 'key',
       'app/rows.db': 'data',
       'app/out': 'link',
       '../elsewhere': 'outside',
     });
-    const wider = new ProjectFiles(at('.'), inputs, [at('app'), at('.env')]).copied;
-    const asked = ['app/rows.db', '.env', 'app/settings', 'app/word', 'app/out/file'];
+    const wider = new ProjectFiles(at('.'), inputs, ['app', '.env', 'app/.docker/config.json'].map(at))
+      .copied;
+    const asked = [
+      'app/rows.db',
+      '.env',
+      'app/settings',
+      'app/word',
+      'app/out/file',
+      'app/.docker/config.json',
+    ];
     expect(asked.filter((name) => wider.has(at(name)))).toEqual(['app/rows.db', '.env']);
   });
 
