@@ -1,10 +1,8 @@
 /** The title of an exported finding: what went wrong, under which fault, and with which software. */
-import type { FaultKind, FaultTraits, FaultVariant } from '../core/faults/fault-kind.ts';
+import type { FaultTraits, FaultVariant } from '../core/faults/fault-kind.ts';
 import type { AnomalySeverity } from '../core/verdict/anomaly-traits.ts';
-import { type Finding, isLibrary, type Version } from '../views/finding.ts';
-
-/** A longer list would not tell the reader where to look. */
-const NAMED_MAX = 3;
+import { type Finding, isLibrary, KEY_PACKAGES_MAX, type Version } from '../views/finding.ts';
+import { faultNouns } from '../views/suite-failure.ts';
 
 const OUTCOMES: Readonly<Record<AnomalySeverity, string>> = {
   crash: 'A process exits',
@@ -14,20 +12,9 @@ const OUTCOMES: Readonly<Record<AnomalySeverity, string>> = {
   internal: 'An internal error occurs',
   liveness: 'The system fails to make progress',
 };
-const KINDS: Readonly<Partial<Record<FaultKind, string>>> = {
-  partition: 'a network partition',
-  reset: 'a connection reset',
-  drop: 'a dropped connection',
-  kill: 'a kill',
-  pause: 'a pause',
-  restart: 'a restart',
-  power: 'a power failure',
-};
+/** Any other variant does the same as the kind of that name. */
 const STEP_VARIANTS: Readonly<Partial<Record<FaultVariant, string>>> = {
-  reset: 'a connection reset',
   hold: 'a delayed message',
-  pause: 'a pause',
-  kill: 'a kill',
   close: 'a closed connection',
   cut: 'a truncated reply',
 };
@@ -47,15 +34,15 @@ export function findingTitle(finding: TitleData): string {
   return software.length === 0 ? title : `${title}, with ${software.join(', ')}`;
 }
 
-function faultName({ kind, variant }: FaultTraits): string {
+function faultName({ kind, variant = 'reset' }: FaultTraits): string {
   if (kind === undefined) return 'a fault';
-  const name = kind === 'step' ? STEP_VARIANTS[variant ?? 'reset'] : KINDS[kind];
-  return name ?? `a fault of the kind "${kind}"`;
+  // Each kind has the name of its bundled nemesis.
+  return kind === 'step' ? (STEP_VARIANTS[variant] ?? faultNouns([variant])) : faultNouns([kind]);
 }
 
 /** Among several programs, nothing says which one matters. */
 function namedSoftware({ keyPackages, versions }: TitleData): readonly Version[] {
-  if (keyPackages.length > 0) return keyPackages.length <= NAMED_MAX ? keyPackages : [];
+  if (keyPackages.length > 0) return keyPackages.length <= KEY_PACKAGES_MAX ? keyPackages : [];
   const programs = versions.filter((each) => each.source !== 'runtime' && !isLibrary(each));
   return programs.length === 1 ? programs : [];
 }

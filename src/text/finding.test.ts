@@ -16,6 +16,7 @@ const FINDING = {
 
 it.each([
   [{}, 'A process exits after a connection reset, with orm 1.0'],
+  [{ faults: [{ kind: 'disk-full' }] }, 'A process exits after a full disk, with orm 1.0'],
   [{ keyPackages: [...'abcd'].map(library), faults: [] }, 'A process exits without any fault'],
   [
     { keyPackages: [], faults: [{ kind: 'dns' }, {}, { kind: 'kill' }] },
@@ -45,4 +46,14 @@ it('shows the key packages and the anomaly, and folds the other packages', () =>
 it("does not let a package's name become markup", () => {
   const markdown = findingMarkdown({ ...FINDING, keyPackages: [library('<b>\n# [x](y)')] });
   expect(markdown.split('\n')[0]).toMatch(/with &lt;b&gt; \\# \\\[x\\\]\\\(y\\\) 1\.0$/);
+});
+
+it.each([
+  [undefined, /^Original\.\n\nThat cause .* before shrinking\..*\n\nOutcome\.$/],
+  [{ stage: 'unknown' }, /^Original\.\n\nThat cause .* before shrinking\..*\n\nOutcome\.$/],
+  [{ stage: 'committed' }, /^Shrunk\.\n\nOutcome\.\n\n.* before shrinking\.\n\nOriginal\.$/],
+])('opens with the best-known cause if the shrunk run has the diagnosis %j', (diagnosis, expected) => {
+  const conclusions = { conclusion: ['Shrunk.', 'Outcome.'], originalConclusion: ['Original.'], diagnosis };
+  const markdown = findingMarkdown({ ...FINDING, cause: { ...FINDING.cause, ...conclusions } });
+  expect(markdown.split(/## Conclusion|## Steps/)[1].trim()).toMatch(expected);
 });

@@ -42,7 +42,7 @@ const REPORTER_SECTIONS: readonly string[] = [
 
 export function findingMarkdown(finding: Finding): string {
   const { failure, cause, versions, variables } = finding;
-  const { conclusion = [], anomaly, advice = [] } = cause;
+  const { anomaly, advice = [] } = cause;
   const programs = versions.filter(({ source }) => source === 'program').map(({ name }) => name);
   const where =
     finding.reproduces === null
@@ -55,7 +55,7 @@ export function findingMarkdown(finding: Finding): string {
     anomaly !== undefined && `> ${sentence(anomaly)}`,
     ...REPORTER_SECTIONS,
     '## Conclusion',
-    ...[...conclusion, ...otherCauseSentences(cause.originalConclusion), ...advice].map(sentence),
+    ...[...conclusionSentences(cause), ...advice].map(sentence),
     '## Steps',
     sentence(cause.summary),
     fenced(timelineLines(cause).join('\n'), 'text'),
@@ -83,6 +83,20 @@ export function exportedLines(finding: Finding): string[] {
     ...limited(copiedLines(finding)).map((line) => labelled('exported', line)),
     ...limited(omittedLines(finding)).map((line) => labelled('left out', line)),
     labelled('check', checkSentence(finding)),
+  ];
+}
+
+/** The best-known cause comes first. Of two known causes, that is the one which the files reproduce. */
+function conclusionSentences({ conclusion = [], originalConclusion, diagnosis }: Finding['cause']): string[] {
+  const isKnown = diagnosis !== undefined && diagnosis.stage !== 'unknown';
+  if (isKnown || originalConclusion === undefined)
+    return [...conclusion, ...otherCauseSentences(originalConclusion)];
+  return [
+    ...originalConclusion,
+    'That cause was recognized only in the run before shrinking. The rest of this report describes the ' +
+      'shrunk run, which has the same type of anomaly, but may have other values and times.',
+    // The last sentence says what the clients saw.
+    ...conclusion.slice(-1),
   ];
 }
 

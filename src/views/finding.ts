@@ -14,6 +14,9 @@ export function isLibrary({ source }: Version): boolean {
   return source === 'npm' || source === 'pip' || source === 'gem';
 }
 
+/** A longer list would not tell the reader where to look. */
+export const KEY_PACKAGES_MAX = 3;
+
 export type FileEdit = 'credentials' | 'paths' | 'sources';
 
 export interface CopiedFile {

@@ -26,7 +26,7 @@ import { scheduleYaml } from '../../text/shrink-schedule.ts';
 import type { CopiedFile, FileEdit, Finding, Version } from '../../views/finding.ts';
 import { checkIsNew, copyReproduces, writeDirectory } from './directory.ts';
 import { findInputs } from './inputs.ts';
-import { usedVersions } from './installations.ts';
+import { npmDependencies, usedVersions } from './installations.ts';
 import { keyPackages } from './key-packages.ts';
 import { MachinePaths } from './machine-paths.ts';
 import { installCommands, withoutOwnSources } from './manifests.ts';
@@ -122,7 +122,7 @@ export async function exportFinding(request: FindingRequest, context: Context): 
     on: path.basename(scenario.on),
     isShrunk: subject.isShrunk,
     versions: [...runtimeVersions(provenance), ...versions],
-    keyPackages: keyPackages(versions, subject.cause.steps, texts),
+    keyPackages: keyPackages(versions, subject.cause.steps, texts, npmDependencies(inputs.read)),
     copied,
     omitted: [...own.omitted].map(([file, reason]) => ({
       path: isWithin(base, file) ? relative(file) : path.basename(file),

@@ -18,6 +18,7 @@ import type { Version } from '../../views/finding.ts';
 
 const SYSTEM_FILE = /^\/(usr|s?bin|lib\w*|etc|proc|sys|dev)\//;
 const PACKAGE_DIRECTORY = /^.*?\/(node_modules|(site|dist)-packages)(?=\/)/;
+const NPM_PACKAGE = /^.*\/node_modules\/(@[^/]+\/)?[^/]+/;
 const ENVIRONMENT_MARKS = ['conda-meta', 'pyvenv.cfg'];
 const LIBRARY = /\.(so(\.[\d.]+)?|node)$/;
 
@@ -66,7 +67,7 @@ export function usedVersions(
             source: 'program',
           },
       ),
-    ...matches(read, /^.*\/node_modules\/(@[^/]+\/)?[^/]+/)
+    ...matches(read, NPM_PACKAGE)
       .flatMap((dir) => recordedPackage(manifestFields(path.join(dir, 'package.json')), 'npm'))
       // faultline comes from its tarball. In the registry, its name could be anyone's package.
       .filter(({ name }) => name !== 'faultline'),
@@ -74,6 +75,16 @@ export function usedVersions(
     ...matches(read, /(?<=\/gems\/)[^/]+-\d[^/]*(?=\/lib\/)/).map((name) => namedPackage(name, 'gem')),
   ];
   return [...new Map(versions.map((each) => [JSON.stringify(each), each])).values()];
+}
+
+/** The names of the packages that each loaded npm package declares that it uses. */
+export function npmDependencies(read: readonly string[]): Map<string, string[]> {
+  return new Map(
+    matches(read, NPM_PACKAGE).map((dir) => {
+      const { name, dependencies, peerDependencies } = manifestFields(path.join(dir, 'package.json'));
+      return [String(name), [dependencies, peerDependencies].flatMap((each) => Object.keys(each ?? {}))];
+    }),
+  );
 }
 
 function matches(files: readonly string[], pattern: RegExp): string[] {

@@ -1,17 +1,19 @@
 /** Selects the few third-party packages that a finding is about, from all that the run loaded. */
 import path from 'node:path';
 import { packagePath } from '../../core/code-position.ts';
-import { isLibrary, type Version } from '../../views/finding.ts';
+import { isLibrary, KEY_PACKAGES_MAX, type Version } from '../../views/finding.ts';
 import { isCited, type RunSteps } from '../../views/steps.ts';
 
 /**
  * The libraries in the stacks of the steps that the conclusion cites, or else the project's direct
- * dependencies. `texts` are the contents of the exported files, by path.
+ * dependencies. `texts` are the contents of the exported files, by path. `uses` has each library's own
+ * dependencies.
  */
 export function keyPackages(
   versions: readonly Version[],
   steps: RunSteps | undefined,
   texts: ReadonlyMap<string, string>,
+  uses: ReadonlyMap<string, readonly string[]>,
 ): Version[] {
   const libraries = versions.filter(isLibrary);
   const loaded = (names: readonly string[]): Version[] =>
@@ -19,7 +21,17 @@ export function keyPackages(
       libraries.filter((each) => normalized(each.name) === name),
     );
   const cited = loaded(steps === undefined ? [] : citedPackages(steps));
-  return cited.length > 0 ? cited : loaded([...texts].flatMap(([file, text]) => dependenciesIn(file, text)));
+  const direct = loaded([...texts].flatMap(([file, text]) => dependenciesIn(file, text)));
+  if (cited.length === 0) return direct;
+  // A library that calls its driver from a callback leaves no frame of its own in the stack.
+  const callers = direct.filter(({ name }) => dependsOn(name, cited[0]!.name, uses));
+  return [...new Set([...callers.slice(0, KEY_PACKAGES_MAX - 1), ...cited])].slice(0, KEY_PACKAGES_MAX);
+}
+
+function dependsOn(name: string, dependency: string, uses: ReadonlyMap<string, readonly string[]>): boolean {
+  const reached = new Set(uses.get(name));
+  for (const each of reached) for (const next of uses.get(each) ?? []) reached.add(next);
+  return reached.has(dependency);
 }
 
 /** The outermost comes first: it is the one that the project calls. */
