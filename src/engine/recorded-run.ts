@@ -18,7 +18,7 @@ import { finalAnomaliesOf } from '../run/final-anomalies.ts';
 import { lackingCapabilities } from '../run/lacking-capabilities.ts';
 import { maskOf } from '../run/mask.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
-import { type RunRequest, run } from '../run.ts';
+import { type RunOutcome, type RunRequest, run } from '../run.ts';
 import { FILES, latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
 import { RunWriter } from '../store/run-writer.ts';
 import { storedText } from '../store/stored-json.ts';
@@ -65,6 +65,8 @@ export type RecordedSeed = RecordedRun & {
   readonly isCurable?: true;
   /** Set if the run had `longerRecoveries` or was interrupted, and has a final anomaly. */
   readonly isFinal?: true;
+  /** Set if the run had `endsAtFailure`, and has failed. It has the whole history, so do not retain it. */
+  readonly failed?: RunOutcome;
 };
 
 /** Throws if the run cannot be made, or cannot be stored and is not invalid. The cluster is closed anyway. */
@@ -190,6 +192,7 @@ async function record(
     seed,
     ...(isCurable && { isCurable }),
     ...(isFinal && { isFinal }),
+    ...(hasFailed && given.endsAtFailure && { failed: outcome }),
     ...(conclusion && { conclusion }),
   };
   if (!report || !isStored) return { ...recorded, report: null };

@@ -42,6 +42,8 @@ export interface WriteCoverage {
 export interface SeedCoverage extends FaultCoverage {
   /** Set for servers that got writes. */
   readonly writes?: WriteCoverage;
+  /** Set if the seed failed only during a warm-up: the length that a control run has measured. */
+  readonly warmUpMs?: number;
   /** The checkers that gave a result. */
   readonly checkers?: readonly string[];
   /** Set for servers in the simulator. */

@@ -9,9 +9,9 @@ import { servedFewWrites } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
 
 /** A system that serves its first write this soon was ready for it. */
-const PROMPT_MS = 1000;
+export const PROMPT_MS = 1000;
 /** A longer wait is an outage, which the checkers must see. */
-const WARM_UP_S_MAX = 60;
+export const WARM_UP_S_MAX = 60;
 
 export class WarmUp {
   /** By workload. */
@@ -31,12 +31,19 @@ export class WarmUp {
   add({ scenario: { workload, loadDelayS = 0 }, coverage }: SeedResult): void {
     const writes = coverage?.writes;
     this.#hasSeenWrites ||= writes !== undefined;
-    if (writes?.first === undefined) return;
+    if (writes?.first === undefined) {
+      if (coverage?.warmUpMs !== undefined)
+        this.#addBound(workload, Math.ceil(loadDelayS + (coverage.warmUpMs + PROMPT_MS) / 1000));
+      return;
+    }
     const { afterStartMs, waitMs, followsFault } = writes.first;
     const isPrompt = waitMs < PROMPT_MS;
     // The fault explains the wait, and the seed has tested the system in spite of it.
     if (!isPrompt && followsFault && !servedFewWrites(writes)) return;
-    const boundS = isPrompt ? loadDelayS : Math.ceil(loadDelayS + afterStartMs / 1000);
+    this.#addBound(workload, isPrompt ? loadDelayS : Math.ceil(loadDelayS + afterStartMs / 1000));
+  }
+
+  #addBound(workload: string, boundS: number): void {
     this.#boundsS.set(workload, Math.min(boundS, this.#boundsS.get(workload) ?? WARM_UP_S_MAX));
   }
 }

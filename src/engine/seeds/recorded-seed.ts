@@ -2,8 +2,10 @@
  * Runs one seed with a run directory. A sampled seed on a real deployment gets the same longer recovery
  * periods as a simulated one (see `slow-recovery.ts`), but a second real run is no replay of the first.
  */
+import { messageOf } from '../../core/errors.ts';
 import { withWholeRecovery } from '../../core/scenario.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
+import { type RunOutcome, run as runScenario } from '../../run.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position } from '../context.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
@@ -11,6 +13,7 @@ import { budgetedRun, withFittedTimeLimit } from './budgeted-seed.ts';
 import { mayExtendRecovery, type SeedSpec, scenarioOf, warnsOfOwnSchedule } from './seed.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
+import { excusedByWarmUp, explainingWarmUpMs } from './warm-up-control.ts';
 
 export interface RecordedSeedOptions extends Recording {
   readonly position: Position | undefined;
@@ -30,8 +33,11 @@ export async function runRecorded(
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(subject.scenario, catalog) : [];
   const request = { ...subject, ...options, warnsOfSchedule: warnsOfOwnSchedule(spec) };
   const first = { ...request, longerRecoveries: longer, endsAtFailure: true };
-  const { seed, isCurable, isFinal: _, isDropped, ...run } = await budgetedRun(first, timer, context);
+  const { seed, isCurable, isFinal: _, isDropped, failed, ...run } = await budgetedRun(first, timer, context);
   if (isDropped) return { result: seed, run, isDropped };
+  const warmUpMs =
+    mayExtendRecovery(spec) && seed.valid === false && failed && (await realWarmUpMs(failed, context));
+  if (warmUpMs) return { result: excusedByWarmUp(seed, warmUpMs), run };
   const longest = longer.at(-1);
   // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
   const { recoveryS } = seed.scenario;
@@ -51,10 +57,29 @@ export async function runRecorded(
   if (!signal.aborted) {
     observer.note(`faultline: seed ${seed.seed} runs again with ${period}, which may cure its anomaly`);
     const scenario = { ...withWholeRecovery(subject.scenario), ...longest };
-    const { seed: result, ...again } = await recordedRun({ ...request, scenario }, context);
+    const { seed: result, failed: _failed, ...again } = await recordedRun({ ...request, scenario }, context);
     if (result.valid === false) return { result, run: again };
   }
   // The second run may have passed by chance, so the seed is not valid either.
   const message = `no run with ${period} confirmed this result: ${seed.reasons[0]}`;
   return { result: { ...seed, ...reasoned([{ code: 'unconfirmed', message }]), anomalies: [] }, run };
+}
+
+/** The control runs are not stored, so the failure remains the latest run. */
+async function realWarmUpMs(failed: RunOutcome, context: Context): Promise<number | undefined> {
+  const { catalog, observer, series, signal } = context;
+  const subject = `faultline: seed ${failed.scenario.seed}`;
+  try {
+    return await explainingWarmUpMs(failed, (scenario) => {
+      signal.throwIfAborted();
+      observer.note(
+        `${subject} may have met a warm-up; checking with a light load of ${scenario.timeLimitS} s`,
+      );
+      return runScenario({ scenario, catalog, signal, series });
+    });
+  } catch (thrown) {
+    // A control that cannot run must not drop the failure.
+    observer.note(`${subject} was not checked for a warm-up: ${messageOf(thrown)}`);
+    return undefined;
+  }
 }

@@ -48,6 +48,7 @@ import {
 } from './slow-recovery.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
+import { excusedByWarmUp, explainingWarmUpMs } from './warm-up-control.ts';
 
 /** One in this many sampled seeds is replayed even if it passes, to catch nondeterminism early. */
 const VERIFY_EVERY = 20;
@@ -190,7 +191,11 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     const slow = outcome.slowestRecovery ?? excused;
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
   }
-  announce(seedResultOf(outcome.scenario, outcome, null));
+  const failure = seedResultOf(outcome.scenario, outcome, null);
+  announce(failure);
+  const runControl = (control: Scenario): Promise<RunOutcome> => run({ ...monitored, scenario: control });
+  const warmUpMs = mayExtendRecovery(spec) ? await explainingWarmUpMs(outcome, runControl) : undefined;
+  if (warmUpMs !== undefined) return { ...excusedByWarmUp(failure, warmUpMs), seed };
   const shorter = options.shortens ? await shorterRun(outcome, monitored) : undefined;
   const failed = shorter ?? outcome;
   // Breakpoints may have caused the failure, and only a run without them can show that.
