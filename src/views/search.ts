@@ -24,6 +24,8 @@ export interface RecipeCoverage {
   readonly unknownSeeds: number;
   /** The further seeds that it takes to try the recipe once. Some recipes run for each workload. */
   readonly missingSeeds: number;
+  /** Set if the seeds of the recipe have no faults. */
+  readonly isFaultFree?: true;
 }
 
 export interface InapplicableRecipe {
@@ -54,8 +56,6 @@ export function untriedRecipes(search: SearchSummary | undefined): readonly Reci
   return search?.recipes.filter(({ missingSeeds }) => missingSeeds > 0) ?? [];
 }
 
-const FAULT_FREE_RECIPES: readonly string[] = ['burst', 'light-load'];
-
 export function untriedFaultRecipes(search: SearchSummary | undefined): string[] {
-  return untriedRecipes(search).flatMap(({ name }) => (FAULT_FREE_RECIPES.includes(name) ? [] : name));
+  return untriedRecipes(search).flatMap(({ name, isFaultFree }) => (isFaultFree ? [] : name));
 }

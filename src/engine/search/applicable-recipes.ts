@@ -25,17 +25,17 @@ const DECISIONS: Readonly<Record<keyof OpenOptions, string>> = {
   recovery: 'the recovery period',
 };
 
-/** Why `applicableRecipes` omits the recipe. */
+/** Undefined if the recipe applies. */
 export function whyInapplicable(
   { requires, decides, envWeight }: Recipe,
   open: OpenOptions,
   facts: SystemFacts | undefined,
-): string {
+): string | undefined {
   if (facts === undefined && envWeight === undefined) return 'it is only for servers';
   if (facts !== undefined && requires !== undefined && facts[requires].length === 0)
     return `it needs ${PRECONDITIONS[requires]}, and the soak has seen none`;
   const given = new Set(decides.filter((each) => !open[each]).map((each) => DECISIONS[each]));
-  return `your options or the target decide ${[...given].join(' and ')}`;
+  return given.size === 0 ? undefined : `your options or the target decide ${[...given].join(' and ')}`;
 }
 
 /** Returns each recipe with its weight. `facts` is undefined unless the target is a server. */
@@ -46,12 +46,9 @@ export function applicableRecipes(
 ): Map<Recipe, number> {
   const open = openOptions(input, target);
   const weights = new Map<Recipe, number>();
-  for (const recipe of RECIPES) {
-    const { requires, decides } = recipe;
-    const weight = facts === undefined ? recipe.envWeight : recipe.weight;
-    const isMet = facts === undefined || requires === undefined || facts[requires].length > 0;
-    if (weight !== undefined && isMet && decides.every((each) => open[each])) weights.set(recipe, weight);
-  }
+  for (const recipe of RECIPES)
+    if (whyInapplicable(recipe, open, facts) === undefined)
+      weights.set(recipe, facts === undefined ? recipe.envWeight! : recipe.weight);
   if (open.timing || (open.steps && facts !== undefined)) return weights;
   const standIns = RECIPES.filter(
     ({ servesPace, decides }) =>

@@ -80,7 +80,14 @@ export class Ledger {
   coverage(recipe: Recipe): RecipeCoverage {
     const { finished, unknown } = this.#account(recipe);
     const missingSeeds = Math.max(0, this.#seedsPerRound(recipe) - finished);
-    return { name: recipe.name, seeds: finished, unknownSeeds: unknown, missingSeeds };
+    const { name, isFaultFree } = recipe;
+    return {
+      name,
+      seeds: finished,
+      unknownSeeds: unknown,
+      missingSeeds,
+      ...(isFaultFree && { isFaultFree }),
+    };
   }
 
   #seedsPerRound({ isPerWorkload }: Recipe): number {

@@ -89,5 +89,7 @@ export interface Recipe {
   readonly cost: number;
   /** What the recipe finds depends on the requests, so it runs for each workload before the next recipe. */
   readonly isPerWorkload?: true;
+  /** The seeds of the recipe have no faults. */
+  readonly isFaultFree?: true;
   options(draw: Draw): SeedOptions;
 }

@@ -67,6 +67,7 @@ export const BURST_RECIPE: Recipe = {
   cost: 0.25,
   isPerWorkload: true,
   hasExactLoad: true,
+  isFaultFree: true,
   options: burst,
 };
 
@@ -100,6 +101,7 @@ export const RECIPES: readonly Recipe[] = [
     weight: 2,
     envWeight: 3,
     cost: 0.14,
+    isFaultFree: true,
     options: lightLoad,
   },
   {

@@ -224,7 +224,7 @@ export class Search {
     const applicable = applicableRecipes(this.#input, this.#target, facts);
     const reasonFor = (recipe: Recipe): string => {
       if (!applicable.has(recipe))
-        return whyInapplicable(recipe, openOptions(this.#input, this.#target), facts);
+        return whyInapplicable(recipe, openOptions(this.#input, this.#target), facts)!;
       const needs = this.#unmetNeeds(recipe);
       if (needs.length > 0) return `this deployment has no ${needs.join(' or ')}`;
       return 'it continues an earlier valid seed, and there is none';
