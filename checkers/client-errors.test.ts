@@ -58,6 +58,9 @@ it('without strict, only many errors matter', () => {
       contextOf(),
     );
   expect(check(6)).toMatchObject({ valid: true, summary: expect.stringContaining('6 × boom') });
+  expect(check(6).warnings).toEqual([
+    expect.stringMatching(/^6 of 60 .* unexpected error, most often: boom/),
+  ]);
   expect(check(7)).toMatchObject({ valid: 'unknown', anomalies: [] });
 });
 

@@ -181,8 +181,16 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
     stats,
   };
   const hasTestedLittle = isTolerated && errors > Math.max(TOLERATED.count, operations / 2);
-  if (!hasTestedLittle) return result;
-  return { ...result, stats: { ...stats, hasMostlyErrors: true }, warnings: [MOSTLY_ERRORS] };
+  const warnings = hasTestedLittle ? [MOSTLY_ERRORS] : [];
+  if (isTolerated && unexpected > 0)
+    warnings.push(
+      `${unexpected} of ${scope} ended with an unexpected error, ` +
+        // Without their ids, the warnings of a soak's seeds merge.
+        `most often: ${errorTemplate(unexpectedGroups[0]!.message)}; ` +
+        `to fail on any such error, pass --also-check ${NAME}`,
+    );
+  if (warnings.length === 0) return result;
+  return { ...result, stats: { ...stats, ...(hasTestedLittle && { hasMostlyErrors: true }) }, warnings };
 }
 
 function groupsText(groups: readonly Group[]): string {
