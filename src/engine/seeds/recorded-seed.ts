@@ -37,7 +37,10 @@ export async function runRecorded(
   if (isDropped) return { result: seed, run, isDropped };
   const warmUpMs =
     mayExtendRecovery(spec) && seed.valid === false && failed && (await realWarmUpMs(failed, context));
-  if (warmUpMs) return { result: excusedByWarmUp(seed, warmUpMs), run };
+  if (warmUpMs) {
+    observer.note(`faultline: seed ${seed.seed} met a warm-up, so its invalid run counts as unknown`);
+    return { result: excusedByWarmUp(seed, warmUpMs), run };
+  }
   const longest = longer.at(-1);
   // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
   const { recoveryS } = seed.scenario;
