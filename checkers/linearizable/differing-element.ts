@@ -4,7 +4,7 @@ import type { Call } from './calls.ts';
 import type { Semantics } from './semantics.ts';
 import type { Witness } from './witness.ts';
 
-/** An element that only one of the witness's last state and last result has. `calls` are those of its part. */
+/** An element that only one of the witness's last state and last result has. `calls` are its part. */
 export function differingElement(
   semantics: Semantics,
   { state, last }: Witness,

@@ -18,7 +18,7 @@ export function withMessagesFolded(logs: readonly LogLine[]): LogLine[] {
   return logMessages(logs).flatMap(tellingLines);
 }
 
-/** The last messages of one node that fit into `linesMax` lines. None begins in the middle of a stack trace. */
+/** The last messages of one node that fit into `linesMax` lines. None begins inside a stack trace. */
 export function lastMessages(logs: readonly LogLine[], linesMax: number): LogLine[] {
   const outlines = logMessages(logs).flatMap((message) =>
     message.some(isDetail) ? [outline(message)] : message.map((line) => [line]),

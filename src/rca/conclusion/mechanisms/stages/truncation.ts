@@ -25,7 +25,7 @@ export function truncated(journey: Journey): Diagnosis | undefined {
   return events && { ...diagnosis(['finished', 'out-of-order'], request, events), name: 'truncated-file' };
 }
 
-/** A truncation after the moment `since`, the reader's empty read, and the write that filled the file again. */
+/** A truncation after the moment `since`, the reader's empty read, and the write that refilled the file. */
 export function emptyRead(
   run: Recording,
   reader: Request | undefined,
