@@ -669,7 +669,7 @@ function runGenerator(
   live: LiveRun,
 ): GeneratorLike {
   if (plan === undefined || planUse === 'faults') return scheduleOf(scenario, parts, live, plan);
-  return planUse === 'elastic' ? elasticPlan(plan) : plannedSchedule(plan, load, parts);
+  return planUse === 'elastic' ? elasticPlan(plan, parts.nemeses) : plannedSchedule(plan, load, parts);
 }
 
 /** Runs load and faults to their end, then heals. Returns the livelock or hang that ended them early. */

@@ -26,8 +26,8 @@ function planAt(timesMs: Record<string, number>): Plan {
   return { version: 1, ops };
 }
 
-function invokedMs(generator: GeneratorLike, latencyMs = 1): number[] {
-  const history = play(generator, { nemeses: [slowStart], end: () => ended('ok', latencyMs * MS) });
+function invokedMs(generator: GeneratorLike, latencyMs = 1, nemesis = slowStart): number[] {
+  const history = play(generator, { nemeses: [nemesis], end: () => ended('ok', latencyMs * MS) });
   return rows(history, ['timeNs']).map(([ns]) => Number(ns) / MS);
 }
 
@@ -45,6 +45,17 @@ it.each([
   ['keeps the load under a fault', { kill: 0, write: 10, read: 30 }, 100, [0, 10, 30]],
 ])('%s', (_, timesMs, latencyMs, expected) => {
   expect(invokedMs(elasticPlan(planAt(timesMs)), latencyMs)).toEqual(expected);
+});
+
+it.each([
+  ['stays armed until the request in flight ends', true, 100, 110],
+  ['is healed despite a request that hangs', true, 4000, 513],
+  ['is healed on time if no request is in flight', true, 1, 13],
+  ['is healed on time if it waits for no request', false, 100, 13],
+])('a fault %s', (_, awaitsRequests, latencyMs, healMs) => {
+  const nemesis = { ...idleNemesis('kill', 'start'), awaitsRequests };
+  const plan = elasticPlan(planAt({ kill: 0, read: 10, start: 13 }), [nemesis]);
+  expect(invokedMs(plan, latencyMs, nemesis)).toEqual([0, 10, healMs]);
 });
 
 it('repeats faults while they fit, and injects them at least once', () => {

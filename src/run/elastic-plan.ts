@@ -4,6 +4,7 @@
  * plan's clock stops while a fault is being injected or healed, and some pauses stretch for a slow request.
  */
 import { type Context, NEMESIS_THREAD, type ThreadId } from '../core/context.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { GeneratorEvent, GeneratorLike } from '../core/generator.ts';
 import { Combinator, isStep, type NoStep, type Step } from '../core/generators/combinator.ts';
 import { concat } from '../core/generators/concat.ts';
@@ -24,6 +25,8 @@ interface State {
   /** The latest operation, with its time on the plan's clock. */
   readonly previous?: { readonly thread: ThreadId; readonly timeNs: number };
   readonly hasFaults: boolean;
+  /** The heals of the faults that wait for a request. */
+  readonly disarmingHeals: readonly string[];
 }
 
 class ElasticPlan extends Combinator {
@@ -36,7 +39,7 @@ class ElasticPlan extends Combinator {
 
   op(context: Context): Step | NoStep {
     if (!context.isFree(NEMESIS_THREAD)) return 'pending';
-    const { rest, lagNs, previous, hasFaults } = this.#state;
+    const { rest, lagNs, previous, hasFaults, disarmingHeals } = this.#state;
     const { timeNs } = context;
     const plannedNs = rest.opAt(-Infinity, context);
     if (typeof plannedNs !== 'number') return 'pending';
@@ -52,7 +55,13 @@ class ElasticPlan extends Combinator {
       const limitNs = plannedNs + lagNs + Math.min(STRETCH.factor * pauseNs, STRETCH.nsMax);
       if (timeNs < limitNs) return limitNs;
     }
+    // Shrinking moves such a heal right behind the last request, which needs longer here to reach its step.
+    if (isFault && disarmingHeals.includes(op.f) && context.freeCount < context.threadCount) {
+      const limitNs = plannedNs + lagNs + STRETCH.nsMax;
+      if (timeNs < limitNs) return limitNs;
+    }
     const state = {
+      disarmingHeals,
       rest: next,
       lagNs: mayStretch ? timeNs - plannedNs : lagNs,
       previous: { thread: op.thread, timeNs: plannedNs },
@@ -69,11 +78,13 @@ class ElasticPlan extends Combinator {
 }
 
 /** The plan's clock starts at zero when this generator gets its turn. */
-export function elasticPlan(plan: Plan): GeneratorLike {
+export function elasticPlan(plan: Plan, nemeses: readonly Nemesis[] = []): GeneratorLike {
+  const waiting = nemeses.filter(({ awaitsRequests }) => awaitsRequests);
+  const disarmingHeals = waiting.flatMap(({ faults }) => faults.map(({ end }) => end));
   const rest = planCursor(plan);
   // A generator advances only with an operation, so it takes an empty sleep to fix the start.
   return lazy(({ timeNs }) =>
-    concat(onNemesis(sleep(0)), new ElasticPlan({ rest, lagNs: timeNs, hasFaults: false })),
+    concat(onNemesis(sleep(0)), new ElasticPlan({ rest, lagNs: timeNs, hasFaults: false, disarmingHeals })),
   );
 }
 
