@@ -121,6 +121,9 @@ async function shrunkRun(
     if (!hasSignature(found, bug.signature)) continue;
     const { type } = found.anomalies.find((each) => bug.signature.types.includes(each.type))!;
     await output(bug, 'affected', ['shrink', found.run, '--anomaly', type, ...SIMULATION_BUDGET]);
+    // Without this file, `replay` would take the whole run.
+    if (!existsSync(path.join(found.run, FILES.shrunk)))
+      throw new Error(`${bug.name}: the budget ended before ${found.run} was shrunk`);
     return { run: found.run, origin };
   }
   throw new Error(`${bug.name}: the aimed run does not reach the bug`);
