@@ -35,6 +35,8 @@ const TARGETS = {
   PostgreSQL: (sync) => ({
     prepare: [[`${POSTGRES}/initdb`, '-D', 'pg', '-U', 'postgres', '--no-locale']],
     run: ['sh', '-c', START_POSTGRES, sync],
+    // The simulator hides a checkout under /tmp, unless it is on the node's PATH.
+    environment: { PATH: `${POSTGRES}:/usr/bin:/bin` },
     refusesRoot: true,
     ports: [5432],
     clients: {
