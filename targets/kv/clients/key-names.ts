@@ -13,7 +13,7 @@ export function collidingNames(): (key: string) => string {
 }
 
 function collidingName(key: string): string {
-  const bytes = Buffer.from(`${key}/@`);
+  const bytes = Buffer.from(`${key}/@@@`);
   const { length } = bytes;
   // Each character of the suffix holds six bits.
   for (let suffix = 0; (hashBytes(bytes, 0, length) & SHARED_BITS) !== 0; suffix++) {
