@@ -2,9 +2,10 @@
  * Tells installed files from the user's own, and finds the packages that own them. Versions come from the
  * records of package managers, because running a program to ask for its version could have effects.
  */
-import { spawnSync } from 'node:child_process';
+
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { execaSync } from 'execa';
 import { cacheDirectory } from '../../cache-directory.ts';
 import type { NativeInput } from '../../core/fingerprint.ts';
 import { ROOT } from '../../deployments/linux/package-root.ts';
@@ -148,6 +149,6 @@ function debianPackages(names: readonly string[]): Version[] {
 function dpkgLines(options: readonly string[], operands: readonly string[]): string[] {
   if (operands.length === 0) return [];
   return (
-    spawnSync('dpkg-query', [...options, '--', ...operands], { encoding: 'utf8' }).stdout?.split('\n') ?? []
+    execaSync('dpkg-query', [...options, '--', ...operands], { reject: false }).stdout?.split('\n') ?? []
   );
 }

@@ -1,9 +1,9 @@
 /** Decides which of the files that a failure needs may leave the machine, and reads them. */
 
 import { isUtf8 } from 'node:buffer';
-import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { execaSync } from 'execa';
 import { BadInputError } from '../../core/errors.ts';
 import { isWithin } from '../../store/contained-file.ts';
 import { guarded } from '../../store/file-errors.ts';
@@ -141,6 +141,6 @@ export class ProjectFiles {
 /** Empty outside a repository, or without git. */
 function ignoredByGit(cwd: string, files: readonly string[]): Set<string> {
   if (files.length === 0) return new Set();
-  const options = { cwd, input: files.join('\0'), encoding: 'utf8', maxBuffer: Infinity } as const;
-  return new Set(spawnSync('git', ['check-ignore', '--stdin', '-z'], options).stdout?.split('\0'));
+  const options = { cwd, input: files.join('\0'), reject: false } as const;
+  return new Set(execaSync('git', ['check-ignore', '--stdin', '-z'], options).stdout?.split('\0'));
 }
