@@ -1,8 +1,15 @@
 /** Formats numbers, times, values and operations for the page. */
-import { type History, type LogLine, nameInWords } from '../../src/index.ts';
+import {
+  clippedToFit as clip,
+  type History,
+  isRecord,
+  type LogLine,
+  MS_PER_S,
+  nameInWords,
+} from '../../src/index.ts';
 
-export const NS_PER_MS = 1e6;
-const MS_PER_S = 1000;
+export { clip };
+
 const MS_PER_MIN = 60 * MS_PER_S;
 const VALUE_CHARS_MAX = 160;
 const FIELDS_CHARS_MAX = 400;
@@ -44,10 +51,6 @@ export function longDurationText(ms: number): string {
 function digits3(value: number): string {
   if (value >= 100) return countText(value);
   return value >= 10 ? value.toFixed(1) : value.toFixed(2);
-}
-
-export function clip(text: string, charsMax: number): string {
-  return text.length <= charsMax ? text : `${text.slice(0, charsMax - 1)}…`;
 }
 
 /** Any value as one line of JSON, truncated if it is long. */
@@ -134,10 +137,6 @@ function fieldText(value: unknown): string {
     return `${clip(name, VALUE_CHARS_MAX)}: ${text}`;
   });
   return parts.length === 0 ? 'none' : parts.join('; ');
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Sorts `n2` before `n10`. */

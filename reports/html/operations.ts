@@ -1,8 +1,8 @@
 /**
  * Lookups and text for the operations that anomaly views refer to. An operation is its invocation's index.
  */
-import { type History, type Key, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
-import { momentText, NS_PER_MS, naturalOrder, valueText } from './format.ts';
+import { type History, type Key, NEMESIS_PROCESS, NONE, NS_PER_MS, TYPE } from '../../src/index.ts';
+import { momentText, naturalOrder, valueText } from './format.ts';
 
 /** The client operations on a key, in order of invocation. */
 export function opsOnKey(history: History, key: Key | undefined): number[] {

@@ -6,6 +6,7 @@ import type { FaultRecord } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
+import { clipped } from '../core/wording.ts';
 import type { DiagramRow, LamportDiagram } from '../views/report.ts';
 import { invocationText, isProcessLane, processLane, withNodeStates } from './lamport-diagram.ts';
 import { bodyText } from './plain-text.ts';
@@ -118,7 +119,13 @@ function laneOf(address: string): string {
 function operationRows(history: History, op: number): DiagramRow[] {
   const lanes = [processLane(history.processAt(op))];
   const row = (kind: DiagramRow['kind'], index: number, text: string): DiagramRow => {
-    return { kind, atMs: history.timeNsAt(index) / 1e6, lanes, text: clipped(text), isWitness: true };
+    return {
+      kind,
+      atMs: history.timeNsAt(index) / 1e6,
+      lanes,
+      text: clipped(text, TEXT_CHARS_MAX),
+      isWitness: true,
+    };
   };
   const invocation = row('operation', op, invocationText(history.op(op)));
   const end = history.pairOf(op);
@@ -138,7 +145,7 @@ function messageRow({ id, timeNs, at, to, body = '' }: Send, receipts: readonly 
     kind: 'message',
     atMs: timeNs / 1e6,
     lanes: [laneOf(at), laneOf(to)],
-    text: clipped(bodyText(body)) + (second === undefined ? '' : ' (delivered twice)'),
+    text: clipped(bodyText(body), TEXT_CHARS_MAX) + (second === undefined ? '' : ' (delivered twice)'),
     ...(first === undefined ? { isStopped: true } : { arrivesMs: first.timeNs / 1e6 }),
   };
 }
@@ -159,8 +166,4 @@ function withFaults(
   });
   const all = [...faultRows, ...rows].sort((a, b) => a.atMs - b.atMs);
   return withNodeStates(all, relevant, lanes);
-}
-
-function clipped(text: string): string {
-  return text.length > TEXT_CHARS_MAX ? `${text.slice(0, TEXT_CHARS_MAX)}…` : text;
 }

@@ -5,12 +5,12 @@
 import type { PlanOp } from '../core/plan.ts';
 import type { Fork } from '../core/random.ts';
 import type { Reproduction } from '../core/reproduction.ts';
+import { NS_PER_MS } from '../core/time.ts';
 
 /** Lengths to shorten a pause to, in milliseconds, the most aggressive first. */
 const PAUSES_MS = [10, 100, 500, 2000];
 /** A pause is left alone unless it would shrink by more than this. */
 const SAVING_MS_MIN = 50;
-const NS_PER_MS = 1e6;
 /** The first operations may be setup, so no period is cut out before this. */
 export const STARTUP_NS = 0.5e9;
 

@@ -10,6 +10,7 @@ import { type History, NONE } from '../core/history/history.ts';
 import { withMessagesFolded } from '../core/log-messages.ts';
 import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
+import { clippedToFit } from '../core/wording.ts';
 import type { DiagramRow } from '../views/report.ts';
 import { stepHitText } from './conclusion/wording/step-faults.ts';
 import { invocationTextAt, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
@@ -107,6 +108,6 @@ function faultRows({ nemesis, f, nodes, atMs, untilMs }: FaultRecord): DiagramRo
 }
 
 function row(kind: DiagramRow['kind'], atMs: number, lanes: readonly string[], text: string): DiagramRow {
-  const clipped = text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX - 1)}…` : text;
+  const clipped = clippedToFit(text, TEXT_LENGTH_MAX);
   return { kind, atMs, lanes, text: clipped };
 }

@@ -7,6 +7,7 @@ import type { Plan, PlannedLoad } from '../core/plan.ts';
 import { KeyedRandom } from '../core/random.ts';
 import type { FamilyName, Reproduction } from '../core/reproduction.ts';
 import { type Scenario, withWholeRecovery } from '../core/scenario.ts';
+import { NS_PER_MS } from '../core/time.ts';
 
 export interface Variant {
   readonly scenario: Scenario;
@@ -25,7 +26,6 @@ export interface Family {
 
 /** Apart from the seeds that shrinking selected for failing. */
 const FIRST_SEED = 2_000_000;
-const NS_PER_MS = 1e6;
 /** The lengths of these lists have no common factor, so that all combinations occur. */
 const STRETCHES = [1, 1, 1.25, 1, 2, 1, 0.8];
 const DELAYS_MS_MAX = [0, 100, 1000];

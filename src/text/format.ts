@@ -1,6 +1,7 @@
 /** Formats numbers, times and names. */
 import path from 'node:path';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import { clipped } from '../core/wording.ts';
 
 const MINUTE_S = 60;
 
@@ -51,7 +52,7 @@ export function displayPath(file: string): string {
 /** An untrusted name, truncated to one short line. */
 export function displayName(name: string): string {
   const line = name.replace(/\p{Cc}+/gu, ' ');
-  return line.length <= NAME_CHARS_MAX ? line : `${line.slice(0, NAME_CHARS_MAX)}…`;
+  return clipped(line, NAME_CHARS_MAX);
 }
 
 const NAME_CHARS_MAX = 40;

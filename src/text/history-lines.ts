@@ -5,6 +5,7 @@ import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Op } from '../core/history/op.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
+import { clipped } from '../core/wording.ts';
 import { invocationTextAt } from '../rca/lamport-diagram.ts';
 import { faultText, fieldsOf } from '../rca/steps/fault-text.ts';
 import { anomaliesOf } from '../views/seed.ts';
@@ -69,6 +70,6 @@ function responseText(history: History, op: number): string {
   const { type, value, error, node } = history.op(completion);
   const result =
     type === 'ok' ? (history.wordingAt(op)?.result ?? JSON.stringify(value ?? null)) : (error ?? '');
-  const clipped = result.length > RESPONSE_CHARS_MAX ? `${result.slice(0, RESPONSE_CHARS_MAX)}…` : result;
-  return `${type} ${clipped}`.trimEnd() + (node === undefined ? '' : ` (${node})`);
+  const shown = clipped(result, RESPONSE_CHARS_MAX);
+  return `${type} ${shown}`.trimEnd() + (node === undefined ? '' : ` (${node})`);
 }

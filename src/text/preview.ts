@@ -1,6 +1,7 @@
 /** The first operations of a history as they were understood, so that a misread file is easy to spot. */
 import { type History, NONE } from '../core/history/history.ts';
 import type { CompletionType, Key, ProcessId } from '../core/history/op.ts';
+import { clipped } from '../core/wording.ts';
 
 const VALUE_CHARS_MAX = 60;
 
@@ -58,5 +59,5 @@ export function previewLines(ops: readonly PreviewedOp[]): string[] {
 
 function shown(value: unknown): string {
   const text = JSON.stringify(value ?? null);
-  return text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
+  return clipped(text, VALUE_CHARS_MAX);
 }

@@ -12,6 +12,7 @@ import { inReadingOrder, invalidInReadingOrder } from '../core/verdict/leading-a
 import { isFinding } from '../core/verdict/reason.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
+import { clipped } from '../core/wording.ts';
 import { probesOf } from '../views/probes.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { testedName } from '../views/tested-name.ts';
@@ -150,8 +151,7 @@ function waitingLines(consequences: ReadonlyMap<Anomaly, readonly FinalExit[]>):
 
 /** The last requests of the witness, each with its response. */
 function exchangeLines({ exchanges = [] }: Anomaly): string[] {
-  const brief = (text: string): string =>
-    text.length > EXCHANGE_COLUMNS_MAX ? `${text.slice(0, EXCHANGE_COLUMNS_MAX)}…` : text;
+  const brief = (text: string): string => clipped(text, EXCHANGE_COLUMNS_MAX);
   const lines = exchanges
     .slice(-EXCHANGES_MAX)
     .flatMap(({ op, process, request, response }) => [

@@ -1,5 +1,6 @@
 /** The warnings about slow recoveries and untested bounds, which read the same in every output. */
 import type { RecoveryNotes, SlowRecovery, UntestedBound } from '../core/liveness/declared-bounds.ts';
+import { clipped } from '../core/wording.ts';
 
 const ERROR_CHARS_MAX = 200;
 
@@ -34,7 +35,7 @@ export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }
 }
 
 function quotedError(error: string): string {
-  return JSON.stringify(error.length > ERROR_CHARS_MAX ? `${error.slice(0, ERROR_CHARS_MAX)}…` : error);
+  return JSON.stringify(clipped(error, ERROR_CHARS_MAX));
 }
 
 function obstacleText(obstacle: NonNullable<UntestedBound['obstacle']>): string {

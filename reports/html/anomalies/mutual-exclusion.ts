@@ -1,7 +1,7 @@
 /** A lock with too many holders: the interval in which each certainly held it, on one axis. */
-import type { History } from '../../../src/index.ts';
+import { type History, NS_PER_MS } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { durationText, momentText, NS_PER_MS } from '../format.ts';
+import { durationText, momentText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
 import { opReference } from '../operations.ts';
 import { axisOf, barCell, cell, type Picture, table } from '../picture.ts';

@@ -1,7 +1,7 @@
 /** The window that overflowed: what was granted in it, request by request, beside what the bound allows. */
-import type { Anomaly, History } from '../../../src/index.ts';
+import { type Anomaly, type History, NS_PER_MS } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { durationText, NS_PER_MS, plural } from '../format.ts';
+import { durationText, plural } from '../format.ts';
 import { opReference, responseOf } from '../operations.ts';
 import { axisOf, barCell, cell, type Picture, table } from '../picture.ts';
 

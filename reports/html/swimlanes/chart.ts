@@ -1,6 +1,6 @@
 /** Turns a scene into swimlanes: the faults on top, a lane per node, and any linearized states below. */
-import { type FaultRecord, faultTraits, type History, NONE } from '../../../src/index.ts';
-import { clip, momentText, NS_PER_MS, naturalOrder, opText, plainText, plural } from '../format.ts';
+import { type FaultRecord, faultTraits, type History, NONE, NS_PER_MS } from '../../../src/index.ts';
+import { clip, momentText, naturalOrder, opText, plainText, plural } from '../format.ts';
 import { opReference } from '../operations.ts';
 import { faultText, othersText } from '../views/active-faults.ts';
 import { nodesText } from '../views/bands.ts';

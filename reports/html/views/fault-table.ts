@@ -1,6 +1,6 @@
 /** The table of faults: what, where, when, and the evidence. */
-import type { FaultRecord, History, RunResult } from '../../../src/index.ts';
-import { durationText, fieldsText, momentText, NS_PER_MS } from '../format.ts';
+import { type FaultRecord, type History, NS_PER_MS, type RunResult } from '../../../src/index.ts';
+import { durationText, fieldsText, momentText } from '../format.ts';
 import { coloursOf, nodesText } from './bands.ts';
 
 const ROWS_MAX = 500;

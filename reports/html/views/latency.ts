@@ -3,9 +3,8 @@
  * logarithmic bins. The size depends on the grid, not on the number of operations.
  */
 import type { History } from '../../../src/index.ts';
-import { NEMESIS_PROCESS, NONE, TYPE } from '../../../src/index.ts';
+import { NEMESIS_PROCESS, NONE, NS_PER_MS, TYPE } from '../../../src/index.ts';
 import { downsample } from '../downsample.ts';
-import { NS_PER_MS } from '../format.ts';
 
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 export type Outcome = (typeof OUTCOMES)[number];

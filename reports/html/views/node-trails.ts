@@ -1,6 +1,6 @@
 /** An anomaly inside the system, such as a violated invariant, has no operations; the logs stand in. */
-import { type Anomaly, type LogLine, lastMessages } from '../../../src/index.ts';
-import { logText, NS_PER_MS, plainText } from '../format.ts';
+import { type Anomaly, type LogLine, lastMessages, NS_PER_MS } from '../../../src/index.ts';
+import { logText, plainText } from '../format.ts';
 
 const NODES_MAX = 3;
 const LINES_MAX = 6;

@@ -1,7 +1,6 @@
 /** Completed operations per second by outcome, in steps of a round length. */
 import type { History } from '../../../src/index.ts';
-import { NEMESIS_PROCESS, TYPE } from '../../../src/index.ts';
-import { NS_PER_MS } from '../format.ts';
+import { NEMESIS_PROCESS, NS_PER_MS, TYPE } from '../../../src/index.ts';
 import { OUTCOMES, type Outcome } from './latency.ts';
 
 export interface RateStep {

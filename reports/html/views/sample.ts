@@ -5,8 +5,7 @@
  * estimated.
  */
 import type { FaultRecord, History } from '../../../src/index.ts';
-import { NEMESIS_PROCESS, NONE, TYPE } from '../../../src/index.ts';
-import { NS_PER_MS } from '../format.ts';
+import { NEMESIS_PROCESS, NONE, NS_PER_MS, TYPE } from '../../../src/index.ts';
 
 export interface SampleOptions {
   /** Invocations that must be included. */

@@ -3,8 +3,8 @@
  * bytes an operation, so that twenty thousand of them load at once from a file on disk.
  */
 import type { History, LogLine, NodeSpan, RunResult } from '../../../src/index.ts';
-import { NONE, nodeIds } from '../../../src/index.ts';
-import { argumentAndResult, NS_PER_MS, plainText } from '../format.ts';
+import { NONE, NS_PER_MS, NS_PER_US, nodeIds } from '../../../src/index.ts';
+import { argumentAndResult, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { type Lanes, lanesOf } from './lanes.ts';
 import { sampleLogs } from './log-sample.ts';
@@ -13,7 +13,6 @@ import { sampleOps } from './sample.ts';
 import type { Witness } from './witness.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const;
-const NS_PER_US = 1e3;
 const VALUE_CHARS_MAX = 64;
 /** Bars drawn at most; beyond that a share of the operations is shown. */
 const BARS_MAX = 100_000;

@@ -1,6 +1,5 @@
 /** When an anomaly happened, and which faults and node states of that period are worth listing. */
-import { type Anomaly, type History, NONE } from '../../../src/index.ts';
-import { NS_PER_MS } from '../format.ts';
+import { type Anomaly, type History, NONE, NS_PER_MS } from '../../../src/index.ts';
 
 export interface Span {
   readonly fromMs: number;

@@ -14,6 +14,7 @@ import {
   type History,
   type LogLine,
   NONE,
+  NS_PER_MS,
   type OpExchange,
 } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
@@ -23,7 +24,6 @@ import {
   countText,
   durationText,
   momentText,
-  NS_PER_MS,
   opText,
   periodText,
   plainText,

@@ -19,6 +19,7 @@ import { BadInputError } from '../../core/errors.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import { NS_PER_MS } from '../../core/time.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
 import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
@@ -55,7 +56,6 @@ const PROBES_MAX = 2;
 const WARM_UP_PROBES_MAX = 5;
 /** The ledger charges each seed at least 1, which is more than most recipes declare. */
 const COST_SCALE = 1000;
-const NS_PER_MS = 1e6;
 
 export interface RealSearch extends RealDeployment {
   readonly budget?: { readonly leftMs: number } | undefined;

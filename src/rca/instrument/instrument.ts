@@ -1,6 +1,7 @@
 /** Instruments the functions of a module to report each step. Line numbers are preserved. */
 import { type AnyNode, type Function as Fn, parse } from 'acorn';
 import { hashString } from '../../core/random.ts';
+import { clipped } from '../../core/wording.ts';
 import { functionOf, type ProbeSite } from '../blame/experiment.ts';
 import { HOOK, isAssertion, type Wrapping, wrappingsAt } from './sites.ts';
 
@@ -75,7 +76,7 @@ export function instrumented(
 
 function shortened(code: string): string {
   const text = code.replace(/\s+/g, ' ');
-  return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
+  return clipped(text, TEXT_MAX);
 }
 
 /** Outer wrappers come first in the list: at the same position they open first and close last. */

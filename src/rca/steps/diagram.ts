@@ -2,6 +2,7 @@
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
 import { messageKind, type SentMessage } from '../../core/sent-message.ts';
+import { clippedToFit } from '../../core/wording.ts';
 import type { DiagramRow, LamportDiagram } from '../../views/report.ts';
 import type { Step } from '../../views/steps.ts';
 import { limitedDiagram } from '../lamport-diagram.ts';
@@ -46,7 +47,10 @@ function rowOf(step: Step): DiagramRow {
     detail: isRoutine || (isFolded && !isDecisive && !isOutline) ? 'all' : isOutline ? 'outline' : 'steps',
     atMs,
     lanes: isOperation ? [kind === 'result' ? lanes.at(-1)! : lanes[0]!] : lanes,
-    text: clipped(isOperation ? step.title : kind === 'log' ? (step.body ?? '') : textOf(step)),
+    text: clippedToFit(
+      isOperation ? step.title : kind === 'log' ? (step.body ?? '') : textOf(step),
+      TEXT_LENGTH_MAX,
+    ),
     ...(isWitness && isOperation && { isWitness }),
     ...(node !== undefined && { node }),
     ...(receivedMs === null && { isStopped: true }),
@@ -66,7 +70,9 @@ export function dataPackets(
     .map((packet) => {
       while ((messages[next]?.timeNs ?? Number.POSITIVE_INFINITY) <= packet.sentNs) next++;
       const message = carriedBy(packet, messages.slice(Math.max(0, next - RECENT_MAX), next));
-      return message === undefined ? packet : { ...packet, message: { kind: clipped(messageText(message)) } };
+      return message === undefined
+        ? packet
+        : { ...packet, message: { kind: clippedToFit(messageText(message), TEXT_LENGTH_MAX) } };
     });
 }
 
@@ -77,8 +83,4 @@ function carriedBy({ from, to, sentNs }: SentMessage, recent: readonly Message[]
   );
   const fresh = inFlight.filter(({ timeNs }) => timeNs === sentNs);
   return [fresh, inFlight].find(({ length }) => length === 1)?.[0];
-}
-
-function clipped(text: string): string {
-  return text.length > TEXT_LENGTH_MAX ? `${text.slice(0, TEXT_LENGTH_MAX - 1)}…` : text;
 }

@@ -1,4 +1,6 @@
 /** Shows the data of a message or a file as one line of text. */
+
+import { clipped } from '../../core/wording.ts';
 import { byteCount } from './draft.ts';
 
 const TEXT_BYTES_MAX = 1000;
@@ -39,7 +41,7 @@ export function isWholeText(text: string): boolean {
 
 /** Limits a text that is joined from many payloads. */
 export function limited(text: string): string {
-  return text.length > TEXT_BYTES_MAX ? `${text.slice(0, TEXT_BYTES_MAX)}…` : text;
+  return clipped(text, TEXT_BYTES_MAX);
 }
 
 export function concatenated(parts: readonly Uint8Array[]): Uint8Array {

@@ -1,5 +1,6 @@
 /** The explanation of a failure, as console text and JSON. */
 import { messageText } from '../../core/sent-message.ts';
+import { clipped } from '../../core/wording.ts';
 import {
   type Counterfactual,
   type CurvePoint,
@@ -77,7 +78,7 @@ export function rowLines(rows: readonly DiagramRow[]): string[] {
   return rows.map(({ atMs, text, kind, isWitness }, i) => {
     const mark = isWitness && kind === 'result' ? '  ← anomaly' : '';
     const row = `  ${moment(atMs * 1e6).padStart(10)}  ${locations[i]!.padEnd(width)}  ${text}`;
-    return `${row.length > ROW_CHARS_MAX ? `${row.slice(0, ROW_CHARS_MAX)}…` : row}${mark}`;
+    return `${clipped(row, ROW_CHARS_MAX)}${mark}`;
   });
 }
 

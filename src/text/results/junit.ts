@@ -3,9 +3,9 @@
  * Text from the system under test is escaped.
  */
 import { knownToXml } from '../../core/escaping/xml-text.ts';
+import { MS_PER_S } from '../../core/time.ts';
 import { type Case, linesOf, whyOf } from './case.ts';
 
-const MS_PER_S = 1000;
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',

@@ -1,5 +1,6 @@
 /** Escapes untrusted text for Markdown, so that it renders as itself. */
 import { visibleText } from '../../core/escaping/visible-text.ts';
+import { clipped } from '../../core/wording.ts';
 
 /** A job summary has a size limit, and a value can be arbitrarily long. */
 const TEXT_CHARS_MAX = 1000;
@@ -8,7 +9,7 @@ const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', 
 /** One line in which no character has a meaning in Markdown or HTML. Escapes in one pass, so never twice. */
 export function inert(text: string): string {
   const line = visibleText(text.replace(/\s+/g, ' ').trimStart());
-  return (line.length <= TEXT_CHARS_MAX ? line : `${line.slice(0, TEXT_CHARS_MAX)}…`)
+  return clipped(line, TEXT_CHARS_MAX)
     .replace(/[&<>\\`*_{}[\]()#+!|~@$]/g, (character) => ENTITIES[character] ?? `\\${character}`)
     .replace(/^-|(?<=^\d+)\.(?= |$)/, '\\$&');
 }

@@ -1,6 +1,9 @@
 /** Times, amounts, lists and operations as a conclusion writes them. */
 import { CLIENTS } from '../../../core/cluster.ts';
 import type { History } from '../../../core/history/history.ts';
+import { counted, listed } from '../../../core/wording.ts';
+
+export { counted, listed };
 
 const NUMBERS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 const NODES_LISTED_MAX = 4;
@@ -27,15 +30,6 @@ export function duration(ms: number): string {
 
 export function percent(ratio: number): string {
   return `${Number((100 * ratio).toPrecision(3))}%`;
-}
-
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
-
-/** `a, b and c` */
-export function listed(items: readonly string[]): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
 
 /** `n1 and n3`, `all three nodes`, `the leader n2` */
