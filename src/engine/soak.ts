@@ -176,7 +176,11 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     },
     context,
   ).finally(() => tracker?.end());
-  if (overlaps) results.sort((a, b) => a.seed - b.seed);
+  if (overlaps) {
+    // The failure that has ended the soak stays ahead of those whose runs it has cut short.
+    const cancelled = request.keepGoing ? [] : results.filter(({ valid }) => valid === false).slice(1);
+    results.sort((a, b) => Number(cancelled.includes(a)) - Number(cancelled.includes(b)) || a.seed - b.seed);
+  }
 
   for (const name of coverage.programs.missing(request.functionsOf ?? []))
     observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);

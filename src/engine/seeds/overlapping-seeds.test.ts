@@ -88,7 +88,7 @@ it.each([
   expect(started).toEqual(expected);
 });
 
-it('a failure cancels the other seeds, and becomes the latest run', async () => {
+it('a failure cancels the other seeds and becomes the latest run, but their failures count too', async () => {
   const { runsDir, seeds, delivered, done, begin, end } = playedSoak();
   await begin(0, 1, 2);
   await end(1, false);
@@ -96,7 +96,7 @@ it('a failure cancels the other seeds, and becomes the latest run', async () => 
   await end(0, 'unknown');
   await end(2, false);
   await done;
-  expect(delivered).toEqual([1]);
+  expect(delivered).toEqual([1, 2]);
   expect(readdirSync(runsDir)).toEqual(['latest', 'seed1', 'seed2']);
   expect(readlinkSync(path.join(runsDir, 'latest'))).toBe('seed1');
 });

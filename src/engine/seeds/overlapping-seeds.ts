@@ -166,7 +166,9 @@ export class OverlappingSeeds<Job extends SeedJob> {
     this.#flights.delete(flight);
     const success = 'error' in outcome ? undefined : outcome;
     if (this.#cancelled.signal.aborted) {
-      if (success?.run !== undefined && success.result.valid !== false) removeRun(success.run.dir);
+      // A real failure may not happen again, and it may be another bug than the one that has ended the soak.
+      if (success?.result.valid === false) this.#loop.onOutcome(success, flight.job);
+      else if (success?.run !== undefined) removeRun(success.run.dir);
       return;
     }
     if (!this.#context.signal.aborted && mayBeCrowdedOut(flight, outcome)) {
