@@ -53,7 +53,7 @@ export interface RecordingRequest extends Recording, Pick<RunRequest, 'planUse' 
   /** See `RunRequest`. Only for a real run. */
   readonly longerRecoveries?: readonly RecoveryPeriod[];
   /** Called when the run gets one of those periods. */
-  onExtend?(): void;
+  onExtend?(soFar: RunOutcome): void;
   readonly warnsOfSchedule?: boolean;
   /** A real run intercepts its links to record their calls, even if none of its faults needs that. */
   readonly recordsCalls?: boolean;
@@ -138,7 +138,7 @@ async function record(
       cluster = started;
     },
     onExtend(soFar) {
-      given.onExtend?.();
+      given.onExtend?.(soFar);
       const { recoveryS } = soFar.scenario;
       observer.note(`faultline: the system has not recovered within ${recoveryS} s, so the run continues`);
       excused = recoveryBeyondPeriod({ ...soFar, scenario: withWholeRecovery(soFar.scenario) }) ?? excused;

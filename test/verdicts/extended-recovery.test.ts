@@ -1,8 +1,13 @@
 /** A seed that needs a longer recovery period gets it within its first run. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { quietContext } from '../../src/engine/context.ts';
+import { runRecorded } from '../../src/engine/seeds/recorded-seed.ts';
 import { runSeed } from '../../src/engine/seeds/seed.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { parseRecoveryPeriod } from '../../src/run/resolve/earlier-recoveries.ts';
@@ -79,6 +84,18 @@ it.each([
   const { causes, reproduce, seen } = await soaked({ downS: 999 }, {}, options);
   expect([causes[0].code, seen.boot]).toEqual([code, 1]);
   expect(reproduce).toContain('--recovery 30');
+});
+
+it('a signal during the extension of a recorded seed leaves its outage unconfirmed', async () => {
+  const runsDir = mkdtempSync(path.join(tmpdir(), 'extended-'));
+  onTestFinished(() => rmSync(runsDir, { recursive: true }));
+  const stop = new AbortController();
+  const context = quietContext(stop.signal, (note) => note.includes('within 20 s') && stop.abort());
+  const scenario = await resolveScenario({ ...LOAD, settings: { downS: 25 } }, catalog);
+  const { result } = await runRecorded({ scenario, isRecoveryOpen: true }, { runsDir }, context);
+  expect(result).toMatchObject({ valid: 'unknown', causes: [{ code: 'unconfirmed' }], anomalies: [] });
+  expect(result.reasons[0]).toContain('no successful response');
+  expect(result.reproduce).toContain('--recovery 30');
 });
 
 nightly(() => {

@@ -34,7 +34,11 @@ export async function budgetedRun(
   const spare = (): void => cutOff?.removeEventListener('abort', stop);
   cutOff?.addEventListener('abort', stop);
   const signal = AbortSignal.any([context.signal, stopped.signal]);
-  const run = await recordedRun({ ...request, onExtend: spare }, { ...context, signal }).finally(spare);
+  const onExtend: RecordingRequest['onExtend'] = (soFar) => {
+    spare();
+    request.onExtend?.(soFar);
+  };
+  const run = await recordedRun({ ...request, onExtend }, { ...context, signal }).finally(spare);
   const wallMs = context.clock.nowMs() - startMs;
   if (!run.result.evidence?.interrupted) timer.add(scenario, wallMs);
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;

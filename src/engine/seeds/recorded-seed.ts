@@ -10,7 +10,7 @@ import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position } from '../context.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
 import { budgetedRun, withFittedTimeLimit } from './budgeted-seed.ts';
-import { mayExtendRecovery, type SeedSpec, scenarioOf, warnsOfOwnSchedule } from './seed.ts';
+import { mayExtendRecovery, type SeedSpec, scenarioOf, unconfirmed, warnsOfOwnSchedule } from './seed.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
 import { excusedByWarmUp, explainingWarmUpMs } from './warm-up-control.ts';
@@ -32,8 +32,14 @@ export async function runRecorded(
       : { scenario: withFittedTimeLimit(await scenarioOf(spec, catalog), spec, timer) };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(subject.scenario, catalog) : [];
   const request = { ...subject, ...options, warnsOfSchedule: warnsOfOwnSchedule(spec) };
-  const first = { ...request, longerRecoveries: longer, endsAtFailure: true };
-  const { seed, isCurable, isFinal: _, isDropped, failed, ...run } = await budgetedRun(first, timer, context);
+  const longest = longer.at(-1);
+  const deciding = { ...withWholeRecovery(subject.scenario), ...longest };
+  let provisional: SeedResult | undefined;
+  const onExtend = (soFar: RunOutcome): void => {
+    if (soFar.valid === false) provisional = unconfirmed(soFar, deciding);
+  };
+  const first = { ...request, longerRecoveries: longer, endsAtFailure: true, onExtend };
+  const { seed, isCurable, isFinal, isDropped, failed, ...run } = await budgetedRun(first, timer, context);
   if (isDropped) return { result: seed, run, isDropped };
   const warmUpMs =
     mayExtendRecovery(spec) && seed.valid === false && failed && (await realWarmUpMs(failed, context));
@@ -41,7 +47,9 @@ export async function runRecorded(
     observer.note(`faultline: seed ${seed.seed} met a warm-up, so its invalid run counts as unknown`);
     return { result: excusedByWarmUp(seed, warmUpMs), run };
   }
-  const longest = longer.at(-1);
+  // The checks of an interrupted run neither confirm nor rule out an anomaly that waiting may cure.
+  const undecided = isCurable && failed ? unconfirmed(failed, deciding) : provisional;
+  if (undecided && !isFinal && run.result.evidence?.interrupted) return { result: undecided, run };
   // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
   const { recoveryS } = seed.scenario;
   const hasLongFault = run.result.faults.some(
@@ -59,9 +67,10 @@ export async function runRecorded(
   const period = `a recovery period of ${longest.recoveryS} s`;
   if (!signal.aborted) {
     observer.note(`faultline: seed ${seed.seed} runs again with ${period}, which may cure its anomaly`);
-    const scenario = { ...withWholeRecovery(subject.scenario), ...longest };
-    const { seed: result, failed: _failed, ...again } = await recordedRun({ ...request, scenario }, context);
-    if (result.valid === false) return { result, run: again };
+    const second = { ...request, scenario: deciding };
+    const { seed: result, failed: _failed, ...again } = await recordedRun(second, context);
+    const isDecided = again.isFinal || !again.result.evidence?.interrupted;
+    if (result.valid === false && isDecided) return { result, run: again };
   }
   // The second run may have passed by chance, so the seed is not valid either.
   const message = `no run with ${period} confirmed this result: ${seed.reasons[0]}`;

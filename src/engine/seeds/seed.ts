@@ -221,7 +221,7 @@ async function withDeadline<T>(
 }
 
 /** The result of a seed whose run has not passed, and whose verdict is that of the scenario `deciding`. */
-function unconfirmed(outcome: RunOutcome, deciding: Scenario): SeedResult {
+export function unconfirmed(outcome: RunOutcome, deciding: Scenario): SeedResult {
   const { isOnlyRejected: _, ...result } = seedResultOf(outcome.scenario, outcome, null);
   const message = `the seed was stopped before a longer run could confirm this result: ${outcome.reasons[0]}`;
   return {
