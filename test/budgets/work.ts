@@ -3,6 +3,7 @@
  * that a command has begun to do more work, which a benchmark would lose in its noise.
  */
 import { expect, vi } from 'vitest';
+import { PassRecord } from '../../src/run/checked-clients.ts';
 import { SimWorld } from '../../src/sim/world.ts';
 import type { InProcessUser } from '../cli/in-process.ts';
 
@@ -21,6 +22,8 @@ export interface Work {
 export async function runWithin(user: InProcessUser, command: string, budget: Work) {
   // A world without clients prepares a disk or probes a program, and runs only if its result is not cached.
   const addClient = vi.spyOn(SimWorld.prototype, 'addClient');
+  // The check of a client description is one more boot, which the user's cache would sometimes save.
+  const hasPassed = vi.spyOn(PassRecord.prototype, 'exists', 'get').mockReturnValue(false);
   try {
     const output = await user.runJson(command);
     const worlds = [...new Set(addClient.mock.contexts as SimWorld[])];
@@ -37,5 +40,6 @@ export async function runWithin(user: InProcessUser, command: string, budget: Wo
     return output;
   } finally {
     addClient.mockRestore();
+    hasPassed.mockRestore();
   }
 }
