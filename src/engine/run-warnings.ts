@@ -15,6 +15,7 @@ import { recoveryWarnings } from '../views/recovery.ts';
 import type { SeedResult } from '../views/seed.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
 import { scheduleWarnings } from './schedule-warnings.ts';
+import { undecodedLinkWarnings } from './undecoded-links.ts';
 
 type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings' | keyof RecoveryNotes> & {
   readonly faultCoverage?: FaultCoverage;
@@ -27,6 +28,7 @@ export function warningsOfRun(
   const { scenario, history, faults, results } = run;
   const ofCheckers = [
     ...egressWarnings(run.evidence?.egress),
+    ...undecodedLinkWarnings(valid, run),
     ...(scenario.learning?.notes ?? []),
     ...checkerWarnings(valid, results),
     ...singleRunWarnings(valid, results),

@@ -27,6 +27,8 @@ export interface ProtocolStep {
 
 /** As the name in a step fault, it matches every step. */
 export const ANY_STEP = '*';
+/** The name of every request that no decoder understands. */
+export const UNDECODED_STEP = 'data';
 
 /** A program that closes sooner after a write has not waited for a reply, as after a logout. */
 export const ABANDONED_AFTER_NS = 10e6;

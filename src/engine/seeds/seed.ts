@@ -36,6 +36,7 @@ import type { KnownFailure } from '../fix/variant-runner.ts';
 import { scheduleWarnings } from '../schedule-warnings.ts';
 import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
+import { undecodedLinkWarnings } from '../undecoded-links.ts';
 import type { SeedMonitor } from './seed-monitor.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
@@ -308,6 +309,7 @@ export function seedResultOf(
   const { egress } = outcome.evidence;
   const warnings = [
     ...egressWarnings(egress),
+    ...undecodedLinkWarnings(valid, outcome),
     ...(outcome.scenario.learning?.notes ?? []),
     ...checkerWarnings(valid, results),
     ...(warnsOfSchedule ? scheduleWarnings(valid, outcome) : []),

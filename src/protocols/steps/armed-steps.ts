@@ -5,6 +5,7 @@ import {
   type ProtocolStep,
   type StepFault,
   type StepHit,
+  UNDECODED_STEP,
 } from '../../core/faults/protocol-step.ts';
 import type { StepEvent, WatchedEnd } from './step-watcher.ts';
 
@@ -110,7 +111,13 @@ function startsInAnyCase(name: string, prefix: string): boolean {
 function missReason({ step, nodes, phase }: StepFault, seen: readonly ProtocolStep[]): string {
   const reason = `no ${phase === undefined ? 'request' : AWAITED[phase]} matched in time`;
   const owners = new Set(seen.filter(({ name }) => startsInAnyCase(name, step)).map(({ node }) => node));
-  if (step === ANY_STEP || seen.length === 0 || nodes.some((node) => owners.has(node))) return reason;
+  if (
+    step === ANY_STEP ||
+    step === UNDECODED_STEP ||
+    seen.length === 0 ||
+    nodes.some((node) => owners.has(node))
+  )
+    return reason;
   if (owners.size > 0) return `${reason}; that step occurred only on ${[...owners].join(', ')}`;
   const names = [...new Set(seen.map(({ name }) => JSON.stringify(name)))];
   const rest = names.length > STEPS_SHOWN_MAX ? ` and ${names.length - STEPS_SHOWN_MAX} more` : '';

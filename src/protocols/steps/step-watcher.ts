@@ -1,5 +1,7 @@
 /** Follows the requests and replies on all TCP connections between machines, and lists the distinct steps. */
+
 import type { ProtocolStep, StepFault } from '../../core/faults/protocol-step.ts';
+import { UNDECODED_STEP } from '../../core/faults/protocol-step.ts';
 import type { Call } from '../call.ts';
 import { ConnectionDecoder } from '../decoder.ts';
 import { FormerNamer } from '../former-names.ts';
@@ -182,7 +184,7 @@ function hasRequest({ request }: Call): boolean {
 
 /** Without a call, the step is a write that could not be decoded. */
 function protocolStep({ node, isFromClient }: StepOwner, call: Call | undefined): ProtocolStep {
-  if (call === undefined) return { name: 'data', hasEffect: true, node, isFromClient };
+  if (call === undefined) return { name: UNDECODED_STEP, hasEffect: true, node, isFromClient };
   const { name, hasEffect, protocol, isHandshake } = call;
   return { name, hasEffect, node, isFromClient, protocol, isHandshake };
 }
