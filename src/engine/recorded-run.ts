@@ -42,7 +42,9 @@ export interface Recording {
   readonly verify?: boolean;
 }
 
-export interface RecordingRequest extends Recording, Pick<RunRequest, 'planUse' | 'endsAtFailure'> {
+export interface RecordingRequest
+  extends Recording,
+    Pick<RunRequest, 'planUse' | 'endsAtFailure' | 'onCluster'> {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
@@ -136,6 +138,7 @@ async function record(
     recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
     onCluster(started) {
       cluster = started;
+      given.onCluster?.(started);
     },
     onExtend(soFar) {
       given.onExtend?.(soFar);

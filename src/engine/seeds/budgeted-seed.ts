@@ -38,9 +38,13 @@ export async function budgetedRun(
     spare();
     request.onExtend?.(soFar);
   };
-  const run = await recordedRun({ ...request, onExtend }, { ...context, signal }).finally(spare);
+  let setUpMs = 0;
+  const onCluster = (): void => {
+    setUpMs = context.clock.nowMs() - startMs;
+  };
+  const run = await recordedRun({ ...request, onCluster, onExtend }, { ...context, signal }).finally(spare);
   const wallMs = context.clock.nowMs() - startMs;
-  if (!run.result.evidence?.interrupted) timer.add(scenario, wallMs);
+  if (!run.result.evidence?.interrupted) timer.add(scenario, wallMs, setUpMs);
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
 
   // Without its final reads, a run may lack data that the system has. An outage needs no such reads.

@@ -29,3 +29,16 @@ it.each([
 ])('%s', (_, system, limitsS, endS) => {
   expect(soak(system)).toEqual([limitsS, endS]);
 });
+
+it('does not expect later seeds to build the images of the first', () => {
+  let nowMs = 0;
+  const context = { clock: { nowMs: () => nowMs }, signal: new AbortController().signal };
+  const timer = new SeedTimer(new TimeBudget(120_000, context), false);
+  nowMs = 77_000;
+  timer.add(SEED, 77_000, 55_000);
+  expect(timer.hasRoom).toBe(true);
+  // The first seed cannot show how much of its start recurs, so a second slow start is not suspicious.
+  expect(timer.isOverdue(SEED, 77_000)).toBe(false);
+  timer.add(SEED, 77_000, 55_000);
+  expect(timer.hasRoom).toBe(false);
+});

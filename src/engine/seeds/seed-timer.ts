@@ -23,6 +23,8 @@ export class SeedTimer {
   #overheadsS: number[] = [];
   /** The longest time limit among them. */
   #measuredS = 0;
+  /** Unlike `#overheadsS`, this includes the whole start of the first seed. */
+  #overheadSMax = 0;
 
   /** `stretches` allows time limits above those of the recipes. */
   constructor(budget: TimeBudget, stretches: boolean) {
@@ -58,13 +60,19 @@ export class SeedTimer {
   }
 
   isOverdue({ timeLimitS }: Scenario, wallMs: number): boolean {
-    return wallMs / 1000 - timeLimitS > this.#quantileS(1) + OVERDUE_S;
+    return wallMs / 1000 - timeLimitS > this.#overheadSMax + OVERDUE_S;
   }
 
-  /** Takes each seed that has run to its end. */
-  add({ timeLimitS }: Scenario, wallMs: number): void {
+  /**
+   * Takes each seed that has run to its end. `setUpMs` is the time until its cluster existed. The first seed
+   * spends most of that on work that does not recur, such as building images and checking the client.
+   */
+  add({ timeLimitS }: Scenario, wallMs: number, setUpMs = 0): void {
+    const overheadS = wallMs / 1000 - timeLimitS;
+    const recurringS = overheadS - (this.#overheadsS.length === 0 ? setUpMs / 1000 : 0);
     this.#measuredS = Math.max(this.#measuredS, timeLimitS);
-    this.#overheadsS = [...this.#overheadsS, Math.max(0, wallMs / 1000 - timeLimitS)].sort((a, b) => a - b);
+    this.#overheadSMax = Math.max(this.#overheadSMax, overheadS);
+    this.#overheadsS = [...this.#overheadsS, Math.max(0, recurringS)].sort((a, b) => a - b);
   }
 
   /** The longest time limit with which most seeds would end within the budget. */
