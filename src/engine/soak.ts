@@ -256,7 +256,10 @@ async function planSoak(
   const { deployment, target: found } = await assemble(first, catalog);
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;
-  const otherWorkloads = input.workload === undefined ? Object.keys(found.plugin.clients).length - 1 : 0;
+  const otherWorkloads =
+    input.workload === undefined
+      ? Object.keys(found.plugin.clients).filter((name) => name !== first.workload)
+      : [];
   const hasCodeCoverage = deployment.deterministic === true && traitsOf(found.plugin).hasCodeCoverage;
   const subject = {
     target,

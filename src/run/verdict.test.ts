@@ -56,6 +56,13 @@ it('an anomaly outweighs every gap, except a run that does not replay', () => {
   expect(failing({ replayDifference: 'event 3' })).toEqual(['unknown', 'no-replay', 'anomaly']);
 });
 
+it('an interruption comes before the gaps that it causes', () => {
+  expect(verdict({ ops: [], evidence: { interrupted: true } }).slice(1, 3)).toEqual([
+    'interrupted',
+    'nothing-succeeded',
+  ]);
+});
+
 /** Line 1 of the schedule takes effect. Line 2 has a size, and these fault records. */
 function scheduled(records, fields) {
   const entry = { atS: 5, forS: 1, fault: 'kill', on: [], settings: {}, line: 1 };

@@ -115,16 +115,15 @@ function gaps(run: RunRecord): Reason[] {
   const { notReady, isAborted, isExternal, interrupted, incomplete, recordedReasons = [] } = run.evidence;
   if (isAborted) return [];
   if (notReady !== undefined) return [{ code: 'not-ready', message: notReady }];
-  const cutShort: Reason[] = [
-    ...(interrupted
-      ? [{ code: 'interrupted', message: 'the run was interrupted before its end' } as const]
-      : []),
-    ...(incomplete === undefined ? [] : [{ code: 'incomplete', message: incomplete } as const]),
-  ];
+  const interruption: Reason[] = interrupted
+    ? [{ code: 'interrupted', message: 'the run was interrupted before its end' }]
+    : [];
   const last = lastTimes(run.history);
   const known = [
+    // A soak shows only a seed's first reason, and an interruption explains the others.
+    ...interruption,
     ...untested(run, last, endedEarly(run.evidence)),
-    ...cutShort,
+    ...(incomplete === undefined ? [] : [{ code: 'incomplete', message: incomplete } as const]),
     // No fault is injected before the first success.
     ...(isExternal && last.okNs === undefined ? [] : idle(run)),
   ];

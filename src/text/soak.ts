@@ -3,6 +3,7 @@
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { keptBoundsText, mergedRecoveryNotes, recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isSimulated } from '../core/scenario.ts';
+import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
@@ -47,6 +48,17 @@ export function soakAnnouncement(subject: SoakSubject): string {
 }
 
 /** The findings of the first failure, then the summary. */
+/** Every project offers test commands, because only a run can tell whether its images have any. */
+function otherWorkloadLines({ otherWorkloads }: SoakSubject): string[] {
+  const declared = otherWorkloads.filter((name) => name !== TEST_COMMANDS);
+  const others = `${plural(declared.length, 'other workload')} of this target (${declared.join(', ')})`;
+  const commands = `  not run: the project's test commands, if it has any; they need --workload ${TEST_COMMANDS}`;
+  return [
+    ...(declared.length > 0 ? [`  not run: ${others}; add --workload all`] : []),
+    ...(otherWorkloads.includes(TEST_COMMANDS) ? [commands] : []),
+  ];
+}
+
 export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
   if (results.length === 0) return unfinishedSoakLines(soak, paint);
@@ -58,8 +70,6 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
   const silent = neverEffective(results).flatMap(({ name, isSilent }) => (isSilent ? name : []));
   const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
-  const others = plural(subject.otherWorkloads, 'other workload');
-  const untested = `  not run: ${others} of this target; add --workload all`;
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   const effective = soak.coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
@@ -78,7 +88,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ...(silent.length === 0 ? [] : [`  there was no traffic between nodes for ${silent.join(', ')} to hit`]),
     ...gaps.map((gap) => `  ${gap}`),
     ...(bug !== null && totals.invalid === 0 ? [missed] : []),
-    ...(subject.otherWorkloads > 0 && totals.invalid === 0 ? [untested] : []),
+    ...(totals.invalid === 0 ? otherWorkloadLines(subject) : []),
     labelled(
       probes ? 'probes' : 'operations',
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,

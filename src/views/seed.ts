@@ -144,7 +144,7 @@ export interface SoakSubject {
   readonly budgetMs?: number | undefined;
   readonly seeds: number;
   /** The target's workloads that are not run because the user chose none. */
-  readonly otherWorkloads: number;
+  readonly otherWorkloads: readonly string[];
   /** The nodes are simulated Node programs. */
   readonly hasCodeCoverage: boolean;
   /** Seeds that run at a time. */
