@@ -143,7 +143,7 @@ describe('counter', () => {
         expect.stringContaining('the adds of positive amounts that may have taken effect total 4'),
         expect.stringContaining('adds of negative amounts totaled -1: operation 2 (-1)'),
         'So it can return at most 3, but it returned 9.',
-        'No single lost or repeated add accounts for the difference, so the witness names none.',
+        'No single add, whether lost or counted up to 100 times, accounts for the difference.',
       ],
     });
   });
@@ -206,7 +206,7 @@ describe('counter', () => {
     expect(ops).toHaveLength(101);
     expect(detail).toEqual({ read: 250, low: 300, high: 300, adds: 251 });
     expect(steps![0]).toMatch(/totaled 300, among them operations 0 \(1\), .* and 245 others\.$/);
-    expect(steps!.at(-1)).toContain('the witness names none');
+    expect(steps!.at(-1)).toContain('No single add');
   });
 
   it('is unknown for malformed values', () => {

@@ -4,7 +4,7 @@ import { describeOp, keyPrefix } from '../lib/describe-op.ts';
 import { abridged, fitting } from '../lib/wording.ts';
 import { changeOf } from './changes.ts';
 import { resultOf } from './explain.ts';
-import type { Attribution } from './misapplied-adds.ts';
+import { type Attribution, TIMES_MAX } from './misapplied-adds.ts';
 import { INITIAL, type Read } from './timeline.ts';
 
 type Witness = Omit<Anomaly, 'type'>;
@@ -12,7 +12,8 @@ type Witness = Omit<Anomaly, 'type'>;
 const UNDETERMINED = 'The history does not determine which add went wrong';
 const UNIDENTIFIED = {
   ambiguous: `${UNDETERMINED}: several choices of adds account for the difference.`,
-  unexplained: 'No single lost or repeated add accounts for the difference, so the witness names none.',
+  unexplained: `No single add, whether lost or counted up to ${TIMES_MAX} times, accounts for the difference.`,
+  doubtful: `${UNDETERMINED}: a multiple of one add accounts for the difference, but may do so by chance.`,
   undecided: 'The witness names no add, because the sums are inexact or too many adds are uncertain.',
 } as const;
 
@@ -44,7 +45,7 @@ export function withNamedAdds(history: History, read: Read, proof: Witness, foun
     ...nouns.map((noun) => `${claim}, the total ${mistakePhrase(first, adjective + noun)}`),
   );
   const amount = writes.reduce((sum, { op }) => sum + changeOf(history, op)!, 0);
-  const error = first.effect === 'lost' ? -amount : amount;
+  const error = first.effect === 'lost' ? -amount : amount * ((first.times ?? 2) - 1);
   const after = baseline === INITIAL ? '' : ` after the read of ${baseline.value} (op ${baseline.index})`;
   const step =
     `The read is ${Math.abs(error)} ${error < 0 ? 'below' : 'above'} ${read.value - error}, ` +
@@ -53,7 +54,8 @@ export function withNamedAdds(history: History, read: Read, proof: Witness, foun
   return { ...witness, message: keyPrefix(proof.key) + message, steps: [step, ...steps] };
 }
 
-function mistakePhrase({ effect }: MisappliedWrite, noun: string): string {
+function mistakePhrase({ effect, times }: MisappliedWrite, noun: string): string {
   if (effect === 'lost') return `without the ${noun}`;
-  return effect === 'repeated' ? `with the ${noun} counted twice` : `with the failed ${noun}`;
+  if (effect === 'despite-failure') return `with the failed ${noun}`;
+  return `with the ${noun} counted ${times === undefined ? 'twice' : `${times} times`}`;
 }

@@ -22,6 +22,30 @@ it('names a repeated add, several lost ones, and a series that a read had alread
   );
 });
 
+const afterIndeterminate = (amounts: number[], output: number): Anomaly =>
+  firstAnomaly(
+    historyOf([
+      ...amounts.map(
+        (value, i): OpSpec => ({ process: i, f: 'add', value, outcome: 'info', fromMs: i, toMs: 10 }),
+      ),
+      { process: 9, f: 'read', output, fromMs: 20, toMs: 21 },
+    ]),
+  )!;
+
+it.each([3, 4, 21, 100])('names an add that was counted %i times', (times) => {
+  const { message, steps, misapplied } = afterIndeterminate([971216, 970301, 969431], times * 971216);
+  expect(misapplied).toEqual({ certainty: 'exact', writes: [{ op: 0, effect: 'repeated', times }] });
+  expect(message).toContain(`add of 971216 (op 0) counted ${times} times`);
+  expect(steps![0]).toContain(`${(times - 1) * 971216} above 971216`);
+});
+
+it('does not blame a multiple of a small add or of an old one', () => {
+  const small = afterIndeterminate([971216, -5], 971216 - 200);
+  const old = sequential('add 10', 'read 10', 'add 7', 'read 37');
+  for (const { misapplied, steps } of [small, old])
+    expect([misapplied, steps!.at(-1)]).toEqual([undefined, expect.stringContaining('by chance')]);
+});
+
 it('does not blame the nearest of two equal adds', () => {
   const { message, steps, misapplied } = sequential('add 5', 'read 5', 'add 5', 'read 5');
   expect(message).toContain('put the counter at 10 or more');
@@ -55,12 +79,12 @@ it('names exactly the single mistakes that an enumeration of all totals finds', 
       );
       if (anomaly === undefined) return;
       const COUNTS = { lost: 0, repeated: 2, 'despite-failure': 1 };
-      const explains = (writes: readonly { op: number; effect: string }[]): boolean => {
+      const explains = (writes: readonly { op: number; effect: string; times?: number }[]): boolean => {
         let totals = [0];
         for (const [op, { value, outcome, isLate }] of adds.entries()) {
           const mistake = writes.find((each) => each.op === op);
           const allowed = outcome === 'fail' ? [0] : outcome === 'ok' && !isLate ? [1] : [0, 1];
-          const counts = mistake === undefined ? allowed : [COUNTS[mistake.effect]];
+          const counts = mistake === undefined ? allowed : [mistake.times ?? COUNTS[mistake.effect]];
           totals = totals.flatMap((total) => counts.map((count) => total + count * value));
         }
         return totals.includes(output);
@@ -75,6 +99,8 @@ it('names exactly the single mistakes that an enumeration of all totals finds', 
       if (singles.length > 6) expect(misapplied).toBeUndefined();
       else if (singles.length > 0)
         expect(misapplied).toEqual({ certainty: singles.length === 1 ? 'exact' : 'one-of', writes: singles });
+      else if (misapplied?.certainty === 'one-of')
+        expect(misapplied.writes.every((each) => explains([each]))).toBe(true);
       else if (misapplied !== undefined) expect(explains(misapplied.writes)).toBe(true);
     }),
     { numRuns: scaled(600, 20_000), seed: 1 },

@@ -12,12 +12,11 @@ import { type Add, INITIAL, type Interval, type Read, type Timeline } from './ti
 
 export type Attribution =
   | { readonly misapplied: Misapplied; readonly baseline: Read }
-  /** Too many explanations fit, none fits, or the search could not finish. */
-  | { readonly unidentified: 'ambiguous' | 'unexplained' | 'undecided' };
+  /** Too many explanations fit, none fits, the search could not finish, or the fit may be chance. */
+  | { readonly unidentified: 'ambiguous' | 'unexplained' | 'undecided' | 'doubtful' };
 
-interface Explanation {
+interface Explanation extends Omit<MisappliedWrite, 'op'> {
   readonly adds: readonly Add[];
-  readonly effect: MisappliedWrite['effect'];
 }
 
 /** More alternatives than this do not help a reader. */
@@ -26,6 +25,8 @@ const ALTERNATIVES_MAX = 6;
 const COMBINED_MAX = 8;
 /** The longest series of consecutive adds that an explanation may call lost. */
 const SERIES_MAX = 50;
+/** Without a limit on its repetitions, an add of 1 would explain every read that is too high. */
+export const TIMES_MAX = 100;
 /** The number of earlier reads that are tried as the baseline. */
 const BASELINES_MAX = 20;
 /** The total number of amounts in the subset searches for one read. */
@@ -41,13 +42,17 @@ export function attributionOf(timeline: Timeline, failed: readonly Add[], read: 
   // An add that the baseline had already counted is no simpler an explanation than several recent adds.
   const isRecent = singles.some(({ adds }) => adds[0]!.end > baseline.index);
   const groups = isRecent ? [] : totals.fitting(groupMistakes(timeline, baseline, read), 2);
-  const all = [...singles, ...groups];
+  const simple = [...singles, ...groups];
+  const multiples = simple.length > 0 ? [] : fewestRepetitions(totals, timeline, read);
+  const all = [...simple, ...multiples];
   if (all.length > (groups.length > 0 ? 1 : ALTERNATIVES_MAX)) return { unidentified: 'ambiguous' };
   if (groups.some((group) => isInterchangeable(group, timeline, read))) return { unidentified: 'ambiguous' };
   if (totals.isUndecided) return { unidentified: 'undecided' };
   if (all.length === 0) return { unidentified: 'unexplained' };
+  if (multiples.length > 0 && multiples.every((each) => mayFitByChance(each, timeline, baseline, read)))
+    return { unidentified: 'doubtful' };
   const writes = all
-    .flatMap(({ adds, effect }) => adds.map(({ index }): MisappliedWrite => ({ op: index, effect })))
+    .flatMap(({ adds, ...mistake }) => adds.map(({ index }): MisappliedWrite => ({ op: index, ...mistake })))
     .sort((a, b) => a.op - b.op);
   return { baseline, misapplied: { certainty: all.length === 1 ? 'exact' : 'one-of', writes } };
 }
@@ -91,6 +96,36 @@ function* groupMistakes(timeline: Timeline, baseline: Read, read: Read): Generat
   for (let end = firstRecent; end <= done.length; end++)
     for (let start = Math.max(0, end - SERIES_MAX); start < Math.min(firstRecent, end - 1); start++)
       yield { adds: done.slice(start, end), effect: 'lost' };
+}
+
+/** The explanations in which one add counts more than twice, and as seldom as possible. */
+function fewestRepetitions(totals: PossibleTotals, timeline: Timeline, read: Read): Explanation[] {
+  const { value, low, high } = read;
+  let adds = timeline.acknowledged.concat(timeline.indeterminate).filter(({ index }) => index < read.end);
+  for (let times = 3; times <= TIMES_MAX; times++) {
+    adds = adds.filter(
+      ({ change }) => (times - 1) * Math.abs(change) <= (change > 0 ? value - low : high - value),
+    );
+    const explanations = adds
+      .filter(({ change }) => totals.isInBounds((1 - times) * change))
+      .map((add): Explanation => ({ adds: [add], effect: 'repeated', times }));
+    const found = totals.fitting(explanations, ALTERNATIVES_MAX + 1);
+    if (found.length > 0) return found;
+  }
+  return [];
+}
+
+/** Old adds are numerous, and the multiples of a small add fill the gaps between the sums of large ones. */
+function mayFitByChance(
+  { adds, times = 2 }: Explanation,
+  timeline: Timeline,
+  baseline: Read,
+  read: Read,
+): boolean {
+  const add = adds[0]!;
+  const { uncertain } = gapOf(timeline, timeline.interval(baseline, read));
+  const isOld = add.end < baseline.index && !uncertain.includes(add);
+  return isOld || uncertain.some(({ change }) => Math.abs(change) > times * Math.abs(add.change));
 }
 
 /** Amounts locate a group in the history only if no other add could replace its first or its last member. */
@@ -142,10 +177,14 @@ class PossibleTotals {
     return found;
   }
 
-  fits({ adds, effect }: Explanation): boolean {
+  isInBounds(correction: number): boolean {
     const { value, low, high } = this.#read;
-    const correction = effect === 'lost' ? totalOf(adds) : -totalOf(adds);
-    if (value + correction < low || value + correction > high) return false;
+    return low <= value + correction && value + correction <= high;
+  }
+
+  fits({ adds, effect, times = 2 }: Explanation): boolean {
+    const correction = effect === 'lost' ? totalOf(adds) : (1 - times) * totalOf(adds);
+    if (!this.isInBounds(correction)) return false;
     const recent = this.#sinceBaseline;
     const isReachable = this.#hasSum(recent.uncertain, recent.remainder + correction);
     this.isUndecided ||= isReachable === undefined;

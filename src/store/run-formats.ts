@@ -206,7 +206,10 @@ const anomaly = v.object({
   ops: numbers,
   failedOps: v.optional(numbers),
   misapplied: v.optional(
-    v.object({ certainty: string, writes: v.array(v.object({ op: number, effect: string })) }),
+    v.object({
+      certainty: string,
+      writes: v.array(v.object({ op: number, effect: string, times: v.optional(number) })),
+    }),
   ),
   servedBy: v.optional(v.array(v.object({ op: number, f: string, node: string }))),
   exchanges: v.optional(v.array(v.object({ op: number, f: string, request: string, response: string }))),

@@ -50,7 +50,7 @@ for (const deployment of [netns, docker]) {
       await user.run('report latest');
       const report = user.read('runs/latest/report.html');
       expect(report).toContain('Recorded calls');
-      expect(report).toContain('A write was made twice');
+      expect(report).toMatch(/A write was made (twice|\d+ times)/);
     },
     RUN_MS_MAX,
   );

@@ -69,7 +69,11 @@ function misappliedScene(
 ): Scene {
   const doubt = certainty === 'exact' ? '' : 'perhaps ';
   const named = writes.map(
-    ({ op, effect }): Mark => ({ op, note: doubt + EFFECTS[effect], tone: 'disputed' }),
+    ({ op, effect, times }): Mark => ({
+      op,
+      note: doubt + (times === undefined ? EFFECTS[effect] : `counted ${times} times`),
+      tone: 'disputed',
+    }),
   );
   const special = [...reads, ...named];
   const rivals = witness.filter((other) =>

@@ -51,6 +51,8 @@ export interface MisappliedWrite {
   readonly op: number;
   /** `lost`: the read lacks it, though a later read may have it. `despite-failure`: it failed, yet counts. */
   readonly effect: 'lost' | 'repeated' | 'despite-failure';
+  /** How many times the read counts a repeated write, if that is more than twice. */
+  readonly times?: number;
 }
 
 /** The writes that account for a wrong total. */

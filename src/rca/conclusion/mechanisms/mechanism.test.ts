@@ -550,3 +550,27 @@ describe('without a known cause', () => {
     expect(lost((run) => [start(run, 7).end(), start(run, 3).end()])).not.toContain('while it was handling');
   });
 });
+
+describe('a write that is sent again and again', () => {
+  const resend = (add, times) => {
+    for (let i = 0; i < times; i++) add.loseReply('redis', 'INCRBY c 7', '7');
+    return add;
+  };
+  const after = (times) =>
+    explained('read-too-high', (run) => resend(run.request('add', 7), times).end('info'), fromCache);
+
+  it('has each execution cited or counted', () => {
+    expect(after(3)).toMatch(/^A write was made 3 times: redis executed api's `INCRBY c 7`/);
+    expect(after(3).match(/api sent the same write again and redis executed it/g)).toHaveLength(2);
+    expect(after(120)).toMatch(/^A write was made 120 times.*was executed 117 more times\.$/s);
+  });
+
+  it('is not counted if it was lost on its way, or came after the read', () => {
+    const run = new ScriptedRun();
+    const add = resend(run.request('add', 7), 2).loseRequest('redis', 'INCRBY c 7');
+    const read = run.request('read').call('redis', 'GET c', '14');
+    resend(add, 1).end('info');
+    read.end();
+    expect(run.explain('read-too-high')).toMatch(/^A write was made twice/);
+  });
+});

@@ -97,7 +97,8 @@ const LOG_CHARS_MAX = 100;
 /** A shorter gap between two events is an ordinary latency. */
 const NOTABLE_GAP_MS = 200;
 
-function headline({ stage, defect, name }: Diagnosis): string {
+function headline({ stage, defect, name, executions }: Diagnosis): string {
+  if (executions !== undefined) return `A write was made ${executions.count} times`;
   return name ? FAMILIAR_NAMES[name] : (HEADLINES[stage] as Readonly<Record<string, string>>)[defect]!;
 }
 
@@ -170,7 +171,9 @@ function timeText(event: CauseEvent | undefined, earlier: readonly CauseEvent[])
   return gapMs < NOTABLE_GAP_MS ? '' : `${duration(gapMs)} later, `;
 }
 
-function uncitedText({ uncitedWriteCount: count }: Diagnosis): string {
+function uncitedText({ uncitedWriteCount: count, executions }: Diagnosis): string {
+  if (executions?.uncitedCount)
+    return `the write was executed ${counted(executions.uncitedCount, 'more time')}`;
   return count
     ? `${counted(count, 'more write')} to that data also came between the check and its write`
     : '';
@@ -251,7 +254,7 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[], wher
     earlier.at(-1)!.kind !== 'omission';
   const noun = access === 'read' ? 'call' : access;
   const [statement, tail] = [isRepeat ? `the same ${noun}` : quoted(event), purpose(event, earlier) + where];
-  const owned = isRepeat ? `${statement} of ${node}${tail}` : `${node}'s ${statement}${tail}`;
+  const owned = `${node}'s ${isRepeat ? `identical ${noun}` : statement}${tail}`;
   const subject = isOfCommit ? `the commit of ${owned}` : owned;
   const onPeer = previous?.peer === peer ? '' : ` on ${peer}`;
   const inTime = event.isLate ? ' in time' : '';
@@ -272,8 +275,14 @@ function callClause(event: EventOf<'call'>, earlier: readonly CauseEvent[], wher
       return `${subject} did not reach ${peer}${inTime}${why}`;
     case 'unanswered':
       return `${subject} got no reply${inTime}${why}`;
-    case 'reply-lost':
-      return `${peer} ${isOfCommit ? 'committed' : 'executed'} ${owned}, but ${node} got no reply${inTime}${why}`;
+    case 'reply-lost': {
+      const executed = `${peer} ${isOfCommit ? 'committed' : 'executed'}`;
+      const again = previous?.node === node ? ' again' : '';
+      const effect = isRepeat
+        ? `${node} sent ${statement}${again}${tail} and ${executed} it`
+        : `${executed} ${owned}`;
+      return `${effect}, but ${node} got no reply${inTime}${why}`;
+    }
     case 'partial':
       return `${subject} got only a part of its reply${why}`;
     case 'rolled-back':

@@ -11,6 +11,8 @@ type Pair = readonly [Call, Call];
 
 /** A request with more writes is polling or retrying in a loop, and its first writes show that. */
 const WRITES_MAX = 100;
+/** A diagnosis cites this many executions besides the first two, and counts the others. */
+const FURTHER_CITED_MAX = 1;
 
 export function repeated(journey: Journey): Diagnosis | undefined {
   const { run, request, hops, symptom } = journey;
@@ -33,7 +35,7 @@ export function repeated(journey: Journey): Diagnosis | undefined {
   const both = [callEvent(run, second), callEvent(run, first, retry && { asOf: second.sent })];
   const disturbances = between(journey, pair).filter(Boolean);
   if (retry !== undefined || disturbances.length > 0)
-    return diagnosis(['applied', 'repeated'], request, [...disturbances, ...both]);
+    return repeatedWrite(journey, pair, [...disturbances, ...both]);
   const [one, other] = pair.map((write) =>
     basisOf(
       run,
@@ -57,11 +59,38 @@ export function repeated(journey: Journey): Diagnosis | undefined {
     ]);
   return (
     takenTwice(journey, both) ??
-    diagnosis(['applied', 'repeated'], request, [
+    repeatedWrite(journey, pair, [
       ...both,
       other && other.sent > first.sent && callEvent(run, other),
       overlapEvent(run, run.requestOf(first), run.requestOf(second)),
     ])
+  );
+}
+
+function repeatedWrite(journey: Journey, pair: Pair, events: readonly Optional[]): Diagnosis {
+  const further = furtherExecutions(journey, pair);
+  const cited = further.slice(0, FURTHER_CITED_MAX).map((call) => callEvent(journey.run, call));
+  const found = diagnosis(['applied', 'repeated'], journey.request, [...events, ...cited]);
+  const executions = { count: pair.length + further.length, uncitedCount: further.length - cited.length };
+  return further.length === 0 ? found : { ...found, executions };
+}
+
+/** An execution after the observer's query is not part of the wrong result. */
+function furtherExecutions(journey: Journey, pair: Pair): Call[] {
+  const { run, hops, observer } = journey;
+  const [first] = pair;
+  const query = observer.calls.findLast((call) => call.kind === 'read' && isSameData(call, first));
+  const readAt = Math.min(query?.answered ?? observer.responded, observer.responded);
+  // The replies to a pipeline share one moment.
+  const isBeforeRead = (call: Call): boolean =>
+    appliedAt(call) < readAt ||
+    (appliedAt(call) === query?.answered && run.calls.indexOf(call) < run.calls.indexOf(query));
+  return hops.filter(
+    (call) =>
+      !pair.includes(call) &&
+      isBeforeRead(call) &&
+      (isIdentical([first, call]) || !isIdentical(pair)) &&
+      isRepetition(journey, [first, call]),
   );
 }
 
