@@ -25,3 +25,10 @@ test('says what a late crash is', () => {
   const totals = evidenceTotals([{ evidence: { crashed: ['n1'], crashedLate: ['n2'] } }]);
   expect(totals.map(({ what }) => what)).toEqual(['crashed', 'crashed when the fault ended']);
 });
+
+test('a restart that waited for a dependency is described in words', () => {
+  const evidence = { 'start.heldForDependencies': ['api'], awaitedDependencies: ['db'] };
+  expect(evidenceTotals([{ evidence }])).toEqual([
+    { what: 'nodes whose restart had to wait for a dependency:', value: 1, unit: '' },
+  ]);
+});

@@ -97,8 +97,9 @@ export function obstaclesOf(faults: readonly Pick<FaultRecord, 'evidence'>[]): s
 
 /** `messagesStopped` becomes `messages stopped`. */
 export function nameInWords(name: string): string {
-  // Stored runs have this name, which means nothing to a reader.
+  // Stored runs have these names, which mean nothing to a reader.
   if (name === 'crashedLate') return 'crashed when the fault ended';
+  if (name === 'heldForDependencies') return 'nodes whose restart had to wait for a dependency:';
   return name.replace(
     /([a-z0-9])([A-Z])/g,
     (_, end: string, start: string) => `${end} ${start.toLowerCase()}`,
