@@ -1,6 +1,8 @@
 /** What the operations of a witness add to a conclusion. */
 import { type History, NONE } from '../../core/history/history.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
+import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
+import type { Anomaly } from '../../core/verdict/verdict.ts';
 import type { Step } from '../../views/steps.ts';
 import {
   type ConclusionInput,
@@ -24,14 +26,25 @@ function requestOf(history: History, op: number): string {
   return JSON.stringify([history.fAt(op), history.keyAt(op), history.valueAt(op)]);
 }
 
+/** The witness of a wrong total has all of its terms, and their order does not say which one went wrong. */
+function blamedUpdates(history: History, anomaly: Anomaly, { ops }: Scope): number[] {
+  const updates = ops.filter((op) => isUpdate(history, op));
+  const { misapplied } = anomaly;
+  if (misapplied?.certainty === 'one-of') return [];
+  if (misapplied !== undefined)
+    return updates.filter((op) => misapplied.writes.some((each) => each.op === op));
+  const { symptom } = anomalyTraits(anomaly);
+  return (symptom === 'too-high' || symptom === 'too-low') && updates.length > 1 ? [] : updates;
+}
+
 /** The update that the failure is about: one that was repeated, or else the last that was acknowledged. */
 export function decisiveUpdate(
   { history, anomaly }: ConclusionInput,
   scope: Scope,
 ): OperationFact | undefined {
   if (isLiveness(anomaly) || scope.ops.length > WITNESS_OPS_MAX) return undefined;
-  const updates = scope.ops.filter(
-    (op) => isUpdate(history, op) && history.pairOf(op) !== NONE && endMsOf(history, op) < scope.untilMs,
+  const updates = blamedUpdates(history, anomaly, scope).filter(
+    (op) => history.pairOf(op) !== NONE && endMsOf(history, op) < scope.untilMs,
   );
   // Clients write the same value to a key by chance, so an equal operation on a key need not be a retry.
   const unknown = updates.filter((op) => history.outcomeOf(op) === 'info' && history.keyAt(op) === undefined);
