@@ -107,6 +107,7 @@ describe('node states', () => {
       'n1, n2: down from 5.000 s to 5.900 s',
       '1 more on the timeline',
     ]);
+    expect(nodeStatesOf(spans, window, true).states.at(-1)).toContain('from when faultline saw');
   });
 
   it('date two leaders from their true start, also before the witness', () => {

@@ -33,9 +33,10 @@ export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead 
   const { history, cause, explained } = input;
   const conclusion = cause?.conclusion ?? [];
   const witness = explainedWitness(input, explain);
+  const isReal = input.result.traceHash === null;
   // A violation inside a node is closer to the bug, but a reader first needs to know its effect.
   if (witness === null || (witness.origin === 'node' && own.witness?.origin === 'client')) {
-    const nodeStates = nodeStatesOf(own.nodeSpans, own.witness?.window ?? null);
+    const nodeStates = nodeStatesOf(own.nodeSpans, own.witness?.window ?? null, isReal);
     return {
       conclusion: input.conclusion ?? [],
       witness: own.witness,
@@ -46,7 +47,7 @@ export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead 
   }
   const endMs = Math.max(lastOpMs(explained?.history ?? history), witness.window?.untilMs ?? 0);
   const spans = explained === undefined ? own.nodeSpans : spansOfRun(explained, endMs);
-  const nodeStates = nodeStatesOf(spans, witness.window);
+  const nodeStates = nodeStatesOf(spans, witness.window, isReal);
   return { conclusion, witness, nodeStates, isOfAnotherRun: explained !== undefined };
 }
 

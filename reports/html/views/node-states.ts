@@ -15,8 +15,10 @@ export interface NodeStates {
 }
 
 const STATES_MAX = 4;
+const LATE_NOTICE =
+  'A node counts as down from when faultline saw that it had ended. Its connections may close earlier.';
 
-export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null): NodeStates {
+export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null, isReal = false): NodeStates {
   if (window === null) return { twoLeaders: null, states: [] };
   const during = spans.filter(
     (span) => span.kind !== 'candidate' && span.kind !== 'clock' && overlaps(span, window),
@@ -24,9 +26,10 @@ export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null):
   const merged = mergedOf(during);
   const listed = nearest(merged, window, STATES_MAX);
   const others = merged.length - listed.length;
+  const notes = isReal && listed.some(({ kind }) => kind === 'down') ? [LATE_NOTICE] : [];
   return {
     twoLeaders: sameTermOf(spans, window) ?? overlapOf(listed, window),
-    states: [...listed.map(stateText), ...(others === 0 ? [] : [`${others} more on the timeline`])],
+    states: [...listed.map(stateText), ...(others === 0 ? [] : [`${others} more on the timeline`]), ...notes],
   };
 }
 

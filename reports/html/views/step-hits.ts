@@ -21,11 +21,11 @@ export function withStepsAsHits(faults: readonly FaultRecord[], history: History
     const { durationMs = 0 } = armed.shift() ?? {};
     const { untilMs } = fault;
     if (untilMs === null) return [fault];
-    return hitsOf(fault).map(({ node, atMs }) => ({
+    return hitsOf(fault).map(({ node, atMs, confirmedMs = atMs }) => ({
       ...fault,
       nodes: [node],
       atMs,
-      untilMs: Math.min(atMs + durationMs, untilMs),
+      untilMs: Math.min(confirmedMs + durationMs, untilMs),
     }));
   });
   return all.sort((a, b) => a.atMs - b.atMs);

@@ -69,6 +69,8 @@ export interface StepHit extends Pick<ProtocolStep, 'node' | 'isFromClient'> {
   /** The name of the step. */
   readonly step: string;
   readonly atMs: number;
+  /** On a real deployment, `atMs` is the time of the match, and the fault took effect by this time. */
+  readonly confirmedMs?: number;
   /** Of a cut: the bytes that it let through, from the start of the reply. */
   readonly keptBytes?: number;
   /** With `endsPool`: the number of other connections that ended, if any did. */

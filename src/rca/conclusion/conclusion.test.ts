@@ -248,6 +248,14 @@ describe('the words for a fault', () => {
       step('kill', { at: 'reply' }, { isFromClient: true }),
     ],
     ['n2 was killed at 0.550 s, just before it received "COMMIT".', step('kill', {}, { isFromClient: true })],
+    [
+      `The reply to n2's "COMMIT" at 0.550 s triggered a kill of n2, which took effect by 0.650 s.`,
+      step('kill', { at: 'reply' }, { confirmedMs: 650 }),
+    ],
+    [
+      `n2's "COMMIT" at 0.550 s triggered a pause of n2 for 20 ms, which took effect by 0.650 s.`,
+      step('pause', { durationMs: 20 }, { confirmedMs: 650 }),
+    ],
     ['n2 was killed at 0.550 s, just after its "COMMIT" was processed.', step('kill', { at: 'reply' })],
     [
       'n2 was killed at 0.550 s, just before its "COMMIT" was processed (the first of 3 times).',
@@ -627,4 +635,20 @@ it('does not call null an old value', () => {
   const input = staleRead([]);
   const history = History.of([...input.history].map((op) => (op.f === 'read' ? { ...op, value: null } : op)));
   expect(conclusionText({ ...input, history })).toContain('with null as if nothing had been written.');
+});
+
+it('the conclusion of a wrong total names only an add that is known to account for it', () => {
+  const history = historyOf([
+    { process: 0, f: 'add', value: 1, fromMs: 10, toMs: 20 },
+    { process: 1, f: 'add', value: 1, fromMs: 30, toMs: 40 },
+    { process: 2, f: 'read', output: 6, fromMs: 50, toMs: 60 },
+  ]);
+  const named = (certainty, ...ops) => {
+    const misapplied = certainty && { certainty, writes: ops.map((op) => ({ op, effect: 'repeated' })) };
+    const anomaly = { type: 'read-too-high', message: 'too high', ops: [0, 2, 4], misapplied };
+    const { facts } = storyOf(staleRead([kill(35)], { history, anomaly }));
+    return facts.find(({ kind }) => kind === 'operation')?.op;
+  };
+  expect([named('exact', 0), named('exact', 2)]).toEqual([0, 2]);
+  expect([named('one-of', 0, 2), named(undefined)]).toEqual([undefined, undefined]);
 });

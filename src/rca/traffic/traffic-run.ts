@@ -72,7 +72,8 @@ function lifecycleActions(
     if (actor !== node || timeNs <= aliveNs || !older.has(connection)) continue;
     if (kind === 'send') [aliveNs, closedNs] = [timeNs, undefined];
     // The kernel closes the connections of a dead process.
-    else if (kind === 'close' && what.kind === 'killed') closedNs ??= timeNs;
+    else if (kind === 'close' && what.kind === 'killed' && !isInjectedClose(timeNs / 1e6, faults))
+      closedNs ??= timeNs;
   }
   const endedNs = closedNs ?? Math.max(aliveNs + 1, noticedNs);
   const ended = action(node, endedNs, { kind: 'lifecycle', what });
@@ -86,6 +87,14 @@ function lifecycleActions(
   return [ended, action(node, startedNs, { kind: 'lifecycle', what: { kind: 'started' } })];
 }
 
+/** Whether a step fault was ending a connection at that time, which says nothing about the process. */
+function isInjectedClose(closedMs: number, faults: readonly FaultRecord[]): boolean {
+  return faults
+    .filter((fault) => ['reset', 'close', 'cut'].includes(faultTraits(fault).variant ?? ''))
+    .flatMap(hitsOf)
+    .some(({ atMs, confirmedMs = atMs }) => atMs <= closedMs && closedMs <= confirmedMs);
+}
+
 function ending(
   node: string,
   atMs: number,
@@ -95,7 +104,8 @@ function ending(
     if (!fault.nodes.includes(node) || fault.atMs > atMs || (fault.untilMs ?? Infinity) < atMs) continue;
     const notBeforeNs = Math.max(fault.atMs * 1e6, atMs * 1e6 - NOTICE_NS);
     const hit = hitsOf(fault).findLast(
-      (each) => each.node === node && each.atMs <= atMs && each.atMs * 1e6 >= notBeforeNs,
+      (each) =>
+        each.node === node && each.atMs <= atMs && (each.confirmedMs ?? each.atMs) * 1e6 >= notBeforeNs,
     );
     if (hit !== undefined && faultTraits(fault).variant === 'kill')
       return { what: { kind: 'killed' }, notBeforeNs: hit.atMs * 1e6 };

@@ -98,9 +98,11 @@ export class RealStepFaults implements StepFaults {
     const { time, faults } = this.#parts.cluster;
     const atMs = time.nowNs() / 1e6;
     const verdict = isSpent(armed) ? 'spent' : await this.#actOnNode(action, hit.node);
+    const actedMs = time.nowNs() / 1e6;
     const outcome = await agent.call('decideStep', { matchId, verdict });
     const hasHitNode = verdict === 'inject' && (action === 'pause' || action === 'kill');
-    if (hasHitNode || outcome !== null) armed.hits.push({ ...hit, atMs, ...outcome });
+    const confirmedMs = hasHitNode ? actedMs : time.nowNs() / 1e6;
+    if (hasHitNode || outcome !== null) armed.hits.push({ ...hit, atMs, confirmedMs, ...outcome });
     if (!hasHitNode || this.#isClosed) return;
     const timer = setTimeout(() => this.#restore(timer), durationMs);
     this.#pending.set(timer, async () =>

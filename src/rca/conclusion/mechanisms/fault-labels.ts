@@ -65,7 +65,11 @@ export function datedLabel(run: Recording, index: number): FaultLabel {
     const side = injectedValue(run.history, fault).at === 'reply' ? 'the reply to ' : '';
     const step = `${side}${hit.isFromClient ? 'a client' : hit.node}'s "${clipped(hit.step, STEP_CHARS_MAX)}"`;
     const repeats = others.length > 0 ? ` (the first of ${others.length + 1} times)` : '';
-    return { index, name: `the ${stepNoun(run, fault, hit)} at ${step} at ${moment(hit.atMs)}${repeats}` };
+    const link = hit.confirmedMs === undefined ? 'at' : 'triggered by';
+    return {
+      index,
+      name: `the ${stepNoun(run, fault, hit)} ${link} ${step} at ${moment(hit.atMs)}${repeats}`,
+    };
   }
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const crash = run.crashes.find((each) => faultsOfCrash(run, each).includes(index));

@@ -3,7 +3,7 @@ import { faultTraits } from '../../../core/faults/fault-kind.ts';
 import { firstHitOf } from '../../../core/faults/protocol-step.ts';
 import { lastedMsOf, type TracedHit } from '../../steps/step-hits.ts';
 import type { FaultFact } from '../facts.ts';
-import { clipped, counted, duration } from './phrases.ts';
+import { clipped, counted, duration, moment } from './phrases.ts';
 
 const STEP_CHARS_MAX = 60;
 
@@ -36,6 +36,11 @@ export function stepHitText(traced: TracedHit, when = '', purpose = ''): string 
     return `the connection was ${value.ending === 'reset' ? 'reset' : 'closed'}${when}, ${position}`;
   }
   if (variant === 'hold') return `${message} was delayed by ${lasted}${when}`;
+  // A real node keeps running between the match and the signal.
+  if (hit.confirmedMs !== undefined) {
+    const fault = variant === 'pause' ? `a pause of ${node} for ${lasted}` : `a kill of ${node}`;
+    return `${message}${when} triggered ${fault}, which took effect by ${moment(hit.confirmedMs)}`;
+  }
   if (variant === 'pause') return `a pause of ${lasted} stopped ${node}${when}, during ${request}`;
   const killed = `${node} was killed${when}, just`;
   if (isFromClient)
