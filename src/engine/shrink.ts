@@ -191,7 +191,8 @@ export async function withShrunk<T>(
     };
     const searchLeftMs = budget.leftMs;
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
-    if (shrunk === null && pool.isOver) {
+    // The first trial has an earlier deadline than the search, so it can be cut off while time is left.
+    if (trial === null || (shrunk === null && pool.isOver)) {
       const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
       throw new BadInputError('no-time', message);
     }
@@ -251,13 +252,10 @@ function failuresIn(results: readonly CheckResult[]): Failure[] {
   }));
 }
 
-async function notReproduced(
-  { dir, result, scenario }: StoredRun,
-  trial: Trial | null,
-): Promise<BadInputError> {
+async function notReproduced({ dir, result, scenario }: StoredRun, trial: Trial): Promise<BadInputError> {
   const changes = versionChanges(result!.provenance, await provenanceOf(new Date()));
   const what = changes.length === 0 ? '' : ` (${changes.join(', ')})`;
-  const inputs = fingerprintChanges(result!.fingerprint, fingerprintField(trial?.nativeFiles).fingerprint);
+  const inputs = fingerprintChanges(result!.fingerprint, fingerprintField(trial.nativeFiles).fingerprint);
   const host =
     result!.fingerprint?.paths === undefined
       ? ''
@@ -267,7 +265,7 @@ async function notReproduced(
       ? `because faultline or the code under test has changed since${what}${host}`
       : `and its fingerprint differs (${inputs.join('; ')}); "faultline replay" searches around it`;
   const why =
-    trial?.traceHash === result!.traceHash
+    trial.traceHash === result!.traceHash
       ? `though its trace is the same: a checker has changed${what}`
       : cause;
   const again = `npx --no-install faultline soak ${quoted(scenario.target)} --workload ${scenario.workload}`;

@@ -1,5 +1,9 @@
 /** `faultline shrink` and `explain` reject what is not a failing run. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { quietContext } from '../../src/engine/context.ts';
+import { withShrunk } from '../../src/engine/shrink.ts';
+import { readRun } from '../../src/store/stored-run.ts';
+import { inlineWorkers } from '../inline-workers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const TIMEOUT_MS = 1_200_000;
@@ -24,6 +28,13 @@ describe('there is nothing to shrink in', () => {
     user.write('runs/latest/result.json', JSON.stringify({ ...result, results: [bad] }));
     const { error } = await user.runJson('explain latest');
     expect(error!.message).toContain('does not fail any more, though its trace is the same');
+  });
+
+  it('a run whose first replay was cut off, which may still fail', async () => {
+    const timeout = vi.fn(() => new AbortController().signal).mockReturnValueOnce(AbortSignal.abort());
+    const context = { ...quietContext(), ...inlineWorkers(), clock: { nowMs: () => 0, timeout } };
+    const request = { stored: readRun(`${user.dir}/runs/latest`), budgetMs: 60_000, jobs: 1, share: 0.75 };
+    await expect(withShrunk(request, context, vi.fn())).rejects.toMatchObject({ code: 'no-time' });
   });
 
   it('a file, given with options that it already fixes', async () => {
