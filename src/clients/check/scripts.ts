@@ -139,8 +139,9 @@ async function effects(dialogue: Dialogue): Promise<void> {
 async function bank(dialogue: Dialogue): Promise<void> {
   const balances = (moved: number): Expectation => {
     const all = [BALANCE - moved, BALANCE + moved, ...ACCOUNTS.slice(2).map(() => BALANCE)];
-    const expectation = returns(sorted(all), (value) => sorted(Object.values(value ?? {})));
-    return { ...expectation, expected: JSON.stringify(all) };
+    const { fits } = returns(sorted(all), (value) => sorted(Object.values(value ?? {})));
+    // A read has its balances by account. Only the first read gets a hint, because it proves their form.
+    return { fits, expected: JSON.stringify({ ...all }) };
   };
   const hint = (completion: Completion) =>
     Object.values(completion.value ?? {}).some(isRecord)
