@@ -33,6 +33,7 @@ export function checked(journey: Journey): Diagnosis | undefined {
       // Increments and inserts lose nothing, although they may break a rule that the read has checked.
       (call.change === 'replaces' || symptom === 'inconsistent'),
   );
+  const observed = lastChange(journey);
   return firstOf(hops.filter(isApplied), (write) => {
     const own = updateOf(run, write, write);
     return firstOf(others, (other) => {
@@ -48,7 +49,7 @@ export function checked(journey: Journey): Diagnosis | undefined {
       if (earlier)
         return isStale(run, own, other, earlier) ? race(journey, own, other, earlier.basis) : undefined;
       const refresh = hops.findLast((call) => isSameData(call, other) && appliedAt(call) < appliedAt(other));
-      if (refresh === undefined || (!isSame && other !== lastChange(journey, other))) return undefined;
+      if (refresh === undefined || (!isSame && other !== observed)) return undefined;
       const rival = updateOf(run, other, write);
       if (rival === undefined || !isStale(run, rival, write, isSame ? own : undefined)) return undefined;
       return race(journey, rival, write, isSame ? own?.basis : refresh);
@@ -95,10 +96,10 @@ function isIgnoredMiss(run: Recording, call: Call): boolean {
   );
 }
 
-/** The write whose result the observer got from this data, unless the observer also read other data. */
-function lastChange({ run, observer }: Journey, data: Call): Call | undefined {
+/** The write whose result the observer got, unless the observer also read other data. */
+function lastChange({ run, observer }: Journey): Call | undefined {
   const [hit, ...rest] = observer.calls.filter(({ kind }) => kind !== 'other');
-  if (hit === undefined || rest.length > 0 || !isSameData(hit, data)) return undefined;
+  if (hit === undefined || rest.length > 0) return undefined;
   const changes = run.calls.filter((call) => isSameData(call, hit) && appliedAt(call) < hit.answered);
   return changes.sort((a, b) => a.answered - b.answered).at(-1);
 }
