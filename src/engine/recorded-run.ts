@@ -217,14 +217,14 @@ async function storeCalls(
   context: Context,
 ): Promise<readonly string[] | undefined> {
   try {
-    const { witnessCalls } = await import('./explain/traffic-cause.ts');
+    const { witnessCalls, witnessCallsInWorker } = await import('./explain/traffic-cause.ts');
     const { scenario, history, logs, result } = readRun(writer.dir);
     const { target, workload, nodes } = await assemble(scenario, context.catalog);
-    const witnesses = witnessCalls(
-      { ...result!, history, logs, nodes },
-      traffic,
-      maskOf(target.plugin, workload.name),
-    );
+    const checked = { ...result!, history, logs, nodes };
+    const mask = maskOf(target.plugin, workload.name);
+    const witnesses = context.series?.overlaps
+      ? await witnessCallsInWorker(checked, traffic, mask, context.launcher)
+      : witnessCalls(checked, traffic, mask);
     if (witnesses.length > 0) writer.file(FILES.calls, storedText('calls', { witnesses }));
     return witnesses.find(({ diagnosis }) => diagnosis && diagnosis.stage !== 'unknown')?.conclusion;
   } catch (thrown) {

@@ -1,4 +1,6 @@
 /** What a failing real run keeps of its traffic: the steps around each witness, and their conclusion. */
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { RecordedTraffic } from '../../core/traffic.ts';
 import { provenAnomalies } from '../../core/verdict/leading-anomaly.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict/verdict.ts';
@@ -8,21 +10,62 @@ import type { WireEvidence } from '../../rca/conclusion/mechanisms/wire-evidence
 import { type RealRun, trafficRun } from '../../rca/traffic/traffic-run.ts';
 import { moment } from '../../text/format.ts';
 import type { WitnessCalls } from '../../views/steps.ts';
+import type { WorkerLauncher } from '../pool/launcher.ts';
+import { WorkerPool } from '../pool/worker-pool.ts';
+import { encodeReplay } from '../shrink/replay-transfer.ts';
 import { endNsOf, type ObservedReplay, stepsOfReplay } from './observed-replay.ts';
 import { NAME_FIELDS } from './replay-cause.ts';
 
+const EXTENSION = path.extname(fileURLToPath(import.meta.url));
+const WORKER = fileURLToPath(new URL(`./traffic-worker${EXTENSION}`, import.meta.url));
 const ANOMALIES_MAX = 3;
 const AFTERMATH_NS = 2e9;
 /** Attribution learns from the calls of other operations. */
 const ACTIONS_MIN = 20_000;
 const LINKS_NAMED_MAX = 4;
 
+export type CheckedRun = RealRun & { readonly results: readonly CheckResult[] };
+
+export interface TrafficJob {
+  /** The run with its traffic. */
+  readonly encoded: string;
+}
+
 /** Covers the first anomaly of each type. Empty if no call could be decoded. */
 export function witnessCalls(
-  run: RealRun & { readonly results: readonly CheckResult[] },
+  run: CheckedRun,
   traffic: RecordedTraffic,
   mask: ObservedReplay['mask'],
 ): WitnessCalls[] {
+  return maskedCalls(unmaskedCalls(run, traffic), mask);
+}
+
+/** Leaves the event loop free for other runs, whose clients would time out, and whose leases would expire. */
+export async function witnessCallsInWorker(
+  run: CheckedRun,
+  traffic: RecordedTraffic,
+  mask: ObservedReplay['mask'],
+  launcher: WorkerLauncher | undefined,
+): Promise<WitnessCalls[]> {
+  const pool = new WorkerPool<TrafficJob, WitnessCalls[]>({
+    module: WORKER,
+    launcher,
+    size: 1,
+    purpose: 'decodes calls',
+  });
+  // A stored run has only values that can be copied.
+  const jobs = [{ encoded: encodeReplay({ ...run, traffic })! }];
+  const results: WitnessCalls[][] = [];
+  await pool.run({ jobs, inOrder: (result) => results.push(result) > 0 }).finally(() => pool.close());
+  return maskedCalls(results.flat(), mask);
+}
+
+function maskedCalls(witnesses: readonly WitnessCalls[], mask: ObservedReplay['mask']): WitnessCalls[] {
+  return witnesses.map(({ anomaly, ...shown }) => ({ anomaly, ...mask.excerpts(shown, NAME_FIELDS) }));
+}
+
+/** The result may still have the credentials of the target's environment. */
+export function unmaskedCalls(run: CheckedRun, traffic: RecordedTraffic): WitnessCalls[] {
   const anomalies = provenAnomalies(run.results)
     .filter(({ check, anomaly }) => anomaly === check.anomalies.find(({ type }) => type === anomaly.type))
     .slice(0, ANOMALIES_MAX)
@@ -38,14 +81,14 @@ export function witnessCalls(
     const isCovered = endNs(anomaly) <= wire.cutOffNs;
     const found = isCovered ? diagnose(input) : undefined;
     const steps = stepsOfReplay(input, run.nodes, [], isCovered);
-    const shown = {
+    return {
+      anomaly: anomaly.message,
       steps: { ...steps, limits: limitSentences(wire) },
       ...(found && {
         conclusion: conclusionOf(input),
         diagnosis: { stage: found.stage, defect: found.defect },
       }),
     };
-    return { anomaly: anomaly.message, ...mask.excerpts(shown, NAME_FIELDS) };
   });
 }
 
