@@ -31,7 +31,7 @@ it('lists the operations of an anomaly, and the faults and log lines around them
     'write 7 on key 1',
     'ok 7',
     'read key 1 at n3',
-    'end of kill',
+    'end of the kill fault',
     'ok null',
   ]);
 });
@@ -39,7 +39,13 @@ it('lists the operations of an anomaly, and the faults and log lines around them
 it('uses the time of an anomaly without operations', () => {
   const anomaly = { type: 'node-exit', message: '', ops: [], atNs: 1.5e9 };
   const rows = timelineOf({ history, logs, faults }, anomaly, NO_RERUNS);
-  expect(rows.map(({ text }) => text)).toEqual(['kill', '(2 times) line of 1 s', 'end of kill']);
+  expect(rows.map(({ text }) => text)).toEqual(['kill', '(2 times) line of 1 s', 'end of the kill fault']);
+});
+
+it('names a heal by its operation', () => {
+  const power = { ...faults[1], nemesis: 'power', f: 'cut-power', healedBy: 'restore-power' };
+  const rows = timelineOf({ history, logs: [], faults: [power] }, { ops: [], atNs: 7e9 }, NO_RERUNS);
+  expect(rows.map(({ text }) => text)).toEqual(['cut-power', 'restore-power']);
 });
 
 describe('log lines', () => {

@@ -102,8 +102,9 @@ function logText(text: string): string {
   return eventText(text.startsWith('{') ? text : text.replace(TIMESTAMP_PREFIX, ''));
 }
 
-function faultRows({ nemesis, f, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {
-  const end = untilMs === null ? [] : [row('fault', untilMs, nodes, `end of ${nemesis}`)];
+function faultRows({ nemesis, f, healedBy, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {
+  const end =
+    untilMs === null ? [] : [row('fault', untilMs, nodes, healedBy ?? `end of the ${nemesis} fault`)];
   return [row('fault', atMs, nodes, f), ...end];
 }
 
