@@ -1,4 +1,5 @@
 /** Chooses the steps that fit into the console. The report has all of them. */
+import { isProcessLane } from '../../rca/lamport-diagram.ts';
 import { shapeOf } from '../../rca/steps/repeats.ts';
 import { isCited, isLandmark, type Step } from '../../views/steps.ts';
 
@@ -24,7 +25,9 @@ const SHAPE_LENGTH = 40;
 
 /** In the order of the steps. */
 export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => number): StepRow[] {
-  const rows = mergedRows(steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded));
+  const rows = mergedRows(
+    withPollsCounted(steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded)),
+  );
   const surplus = surplusOfWitness(rows);
   const counts = new Map<string, number>();
   // The anomaly is at the end, and of many attempts the last one has usually succeeded.
@@ -84,6 +87,33 @@ function rankOf(step: Step, repetition: number): number {
   return (isWitness ? 2 : isDecisive ? 3 : 4) + (isOpaque ? 2 : 0) + 2 * repetition;
 }
 
+/** A client that waits for a result repeats one exchange. The first of a row of them stands for the others. */
+function withPollsCounted(steps: readonly Step[]): Step[] {
+  const shown: Step[] = [];
+  for (const step of steps) {
+    const last = shown.at(-1);
+    if (last !== undefined && isSamePoll(last, step)) {
+      const repeats = { count: (last.repeats?.count ?? 0) + 1, untilMs: step.atMs };
+      shown[shown.length - 1] = { ...last, repeats };
+    } else shown.push(step);
+  }
+  return shown;
+}
+
+function isSamePoll(first: Step, next: Step): boolean {
+  return (
+    next.kind === 'message' &&
+    next.repeats === undefined &&
+    isProcessLane(next.lanes[0]!) &&
+    `${first.lanes}` === `${next.lanes}` &&
+    contentOf(first) === contentOf(next)
+  );
+}
+
+function contentOf({ kind, title, body, response, notes, operation, isWitness, emphasis }: Step): string {
+  return JSON.stringify([kind, title, body, response, notes, operation, isWitness, emphasis]);
+}
+
 function mergedRows(steps: readonly Step[]): StepRow[] {
   const rows: StepRow[] = [];
   for (const step of steps) {
@@ -97,12 +127,11 @@ function mergedRows(steps: readonly Step[]): StepRow[] {
 
 /** The steps differ only in one node. */
 function isAlike(one: Step, other: Step): boolean {
-  const contentOf = ({ kind, title, body, response, notes, operation, isWitness, emphasis, repeats }: Step) =>
-    JSON.stringify([kind, title, body, response, notes, operation, isWitness, emphasis, repeats?.count]);
   return (
     one.kind !== 'fault' &&
     other.atMs - one.atMs <= SIMULTANEOUS_MS &&
     one.lanes.filter((lane, i) => lane !== other.lanes[i]).length === 1 &&
+    one.repeats?.count === other.repeats?.count &&
     contentOf(one) === contentOf(other)
   );
 }

@@ -66,3 +66,13 @@ it('shows the whole condition of a long query that is a key step', () => {
     ])[1].trim(),
   ).toBe(`↳ ${condition}`);
 });
+
+it("counts a client's polls until the response changes", () => {
+  const poll = (response, atMs) => message({ lanes: ['process 0', 'n1'], title: 'GET /', response, atMs });
+  expect(linesOf(['[]', '[]', '[]', '[1]'].map(poll)).map((line) => line.trim())).toEqual([
+    '0.000 s  process 0 → n1  GET / ⇒ []',
+    '↳ 2 more times until 0.002 s',
+    '0.003 s  process 0 → n1  GET / ⇒ [1]',
+    '2 more steps are folded; see the report.',
+  ]);
+});
