@@ -20,6 +20,11 @@ export interface FileWrite extends Moment {
   readonly description?: string | undefined;
   /** The file holds a database's pages or binary records, which are often left unsynced on purpose. */
   readonly isOpaque: boolean;
+  readonly operation: number | undefined;
+  /** Its node loses power later in the run. Otherwise it does not matter whether the write was synced. */
+  readonly precedesPowerLoss: boolean;
+  /** It is the first of the calls that one step stands for. */
+  startsStep?: true;
   /** When a sync has covered it. */
   synced?: Moment;
   /** The power failure that has lost some of it. */
@@ -55,6 +60,10 @@ export function fileSteps(
     (node: string): Opacity =>
     (data) =>
       isOnEnv ? isBinary(data) : native.has(node) && isPage(data);
+  const lastPowerLoss = new Map(
+    actions.flatMap(({ kind, node }, order) => (kind === 'power-loss' ? [[node, order] as const] : [])),
+  );
+  const precedesPowerLoss = ({ node, order }: Call): boolean => order < (lastPowerLoss.get(node) ?? -1);
   const writes = new Map<number, FileWrite>();
   const steps: Draft[] = [];
   const groups: Call[][] = [];
@@ -86,7 +95,16 @@ export function fileSteps(
     const call = { ...action, order };
     if (call.call === 'write' && call.error === undefined) {
       const [path, isOpaque] = [call.paths[0]!, opacityOn(node)(call.data!)];
-      writes.set(order, { order, timeNs, node, path, description: describeFile?.(node, path), isOpaque });
+      writes.set(order, {
+        order,
+        timeNs,
+        node,
+        path,
+        description: describeFile?.(node, path),
+        isOpaque,
+        operation: call.operation,
+        precedesPowerLoss: precedesPowerLoss(call),
+      });
       pending.push(call);
     }
     const isCovered = ({ file, changes }: Call) => file === call.file && changes! <= call.durableChanges!;
@@ -102,11 +120,14 @@ export function fileSteps(
     else {
       open.set(node, [call]);
       groups.push(open.get(node)!);
+      if (writes.has(order)) writes.get(order)!.startsStep = true;
     }
   });
-  const calls = groups.map((group) =>
-    stepOf(group, writes, opacityOn(group[0]!.node), contentsOn(group[0]!.node)),
-  );
+  const calls = groups.map((group) => {
+    const step = stepOf(group, writes, opacityOn(group[0]!.node), contentsOn(group[0]!.node));
+    // All notes are about syncs.
+    return precedesPowerLoss(group[0]!) ? step : { ...step, notes: [] };
+  });
   return { steps: [...steps, ...calls], writes: [...writes.values()] };
 }
 

@@ -47,3 +47,29 @@ it.each([
   const rest = { nodes: ['n1', 'n2'], witness: new Set(), stops: [{ order, lanes: [node] }] };
   expect(new HistorySteps({ history, orders: [0, 4], messages, ...rest }).steps()[1].notes).toEqual(notes);
 });
+
+it.each([
+  ['add', 0, true, true],
+  ['add', 0, false, false],
+  ['add', 9, true, true],
+  ['read', 9, true, false],
+])(
+  '%s (op 0) during an unsynced write of op %i, power failure %s: note %s',
+  (f, operation, precedesPowerLoss, isNoted) => {
+    const history = History.of(
+      ['invoke', 'ok'].map((type) => ({ timeNs: 0, type, process: 0, f, value: 1 })),
+    );
+    const request = {
+      from: 'client',
+      to: 'n1',
+      operation: 0,
+      received: { order: 1 },
+      response: { order: 3 },
+    };
+    const writes = [{ node: 'n1', path: 'log', order: 2, operation, precedesPowerLoss }];
+    const rest = { nodes: ['n1'], witness: new Set([0]), stops: [], messages: [request, request], writes };
+    expect(new HistorySteps({ history, orders: [0, 4], ...rest }).steps()[1].notes).toEqual(
+      isNoted ? ['n1 responded before its write to log was synced'] : [],
+    );
+  },
+);

@@ -154,7 +154,7 @@ export class HistorySteps {
 
   /** What the node had not done when it responded. A list of steps does not show that by itself. */
   #omissions(request: Message, operation: number): string[] {
-    const { messages, writes, nodes } = this.#input;
+    const { history, messages, writes, nodes } = this.#input;
     const { to: node, from: client, received } = request;
     const isReply = (each: Message) =>
       each.from === node && each.to === client && each.operation === operation && each.order > request.order;
@@ -166,6 +166,9 @@ export class HistorySteps {
     const unsynced = writes.filter(
       (write) =>
         write.node === node &&
+        write.precedesPowerLoss &&
+        // In a group commit, another request may write the data of an update.
+        (write.operation === operation || history.accessAt(operation) !== 'read') &&
         (!write.isOpaque || write.lost !== undefined) &&
         isMeanwhile(write.order) &&
         (write.synced?.order ?? response.order) >= response.order,
@@ -179,5 +182,3 @@ export class HistorySteps {
     ];
   }
 }
-
-/** The operations of a user's nemesis may have any value. */

@@ -4,6 +4,7 @@ import type { Diagnosis } from './diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, fileEvent, type Optional, overlapEvent } from './events.ts';
 import { basisOf, type Journey, omittedWrite, representative } from './journey.ts';
 import type { Crash } from './recording.ts';
+import { attributedEvent, fruitlessRead } from './stages/truncation.ts';
 
 /** An account of some writes among many would suggest that these are to blame. */
 const SUSPECTS_MAX = 2;
@@ -30,10 +31,12 @@ export function accountOf(journeys: readonly Journey[]): Diagnosis | undefined {
     write,
     (call) => call.kind === 'read' && call.operation === write.operation && isSameData(call, write),
   );
+  const empty = fruitlessRead(run, observer);
   const query = basis ?? observer.calls.findLast(({ kind }) => kind === 'read');
   return diagnosis(['unknown', 'unknown'], request, [
     query && callEvent(run, query),
     ...events,
+    empty && attributedEvent(run, empty),
     overlapEvent(run, request, other?.request),
   ]);
 }

@@ -171,3 +171,15 @@ it('marks the steps that touch the data if the cause is not known', () => {
   expect(run.explain('impossible-read')).toBe('');
   expect(run.keySteps('impossible-read').map(({ body }) => body)).toEqual(['n 1', 'n 2', 'n 3', 'n']);
 });
+
+it("shows a native worker's writes on both sides of a kill", () => {
+  const run = new ScriptedRun();
+  run.add('api', { kind: 'native' });
+  run.request('submit', 7).write('wal', 'job').end();
+  for (const text of ['a', 'b', 'c']) run.task('api').write('wal', text);
+  run.kill('api');
+  for (let i = 0; i < 8; i++) run.task('api').write('index', 'recovery');
+  for (const text of ['d', 'e', 'f']) run.task('api').write('wal', text);
+  run.request('read').end('ok', [7, 7]);
+  expect(run.keySteps('duplicated-effect', { id: 7 }).map(({ body }) => body)).toEqual(['b', 'c', 'd', 'e']);
+});

@@ -4,7 +4,11 @@ import type { StepReference } from '../../steps/key-steps.ts';
 import { type Call, isSameData, namesKey } from './calls.ts';
 import { erases } from './file-copies.ts';
 import type { Recording } from './recording.ts';
+import { fruitlessRead } from './stages/truncation.ts';
 import { type Suspect, suspectsOf } from './suspects.ts';
+
+/** This many background writes are shown on each side of a crash. */
+const CRASH_WRITES_MAX = 2;
 
 /** The most telling steps come first; of equally telling ones, the later. */
 export function dataTrail(
@@ -57,12 +61,15 @@ function trailOf(suspects: readonly Suspect[], cited: readonly StepReference[]):
       sent < observer.responded &&
       undecoded.some((each) => each.connection === connection && each.text === each.data),
   );
+  const empty = fruitlessRead(run, observer);
   return [
+    ...(empty ? [{ at: empty.at, resource: '' }] : []),
     ...latestFirst(first.trail.filter(({ kind }) => kind === 'write')),
     ...latestFirst(observer.calls.filter(isData)),
     ...syncsDuring(first),
     ...latestFirst(between.filter(({ kind }) => kind === 'write')),
     ...latestFirst(restored),
+    ...nativeWritesAroundCrash(first),
     ...onConnections.toReversed().map(({ sent }) => ({ at: sent, resource: '' })),
     ...erasures.toReversed().map(({ at }) => ({ at, resource: '' })),
     ...latestFirst(own.filter((call) => isData(call) || call.isRejected)),
@@ -91,6 +98,26 @@ function syncsDuring({ run, request, trail }: Suspect): StepReference[] {
         ),
     )
     .map(({ at }) => ({ at, resource: '' }));
+}
+
+/**
+ * A native program's writes are no calls, so nothing shows whose data they carry. Its last background writes
+ * before a crash, and the first to the same files afterwards, show the work that the crash interrupted.
+ */
+function nativeWritesAroundCrash({ run, request, observer }: Suspect): StepReference[] {
+  const { node, received } = request;
+  const crash = run.crashOf(node, received, observer.responded);
+  if (crash === undefined || !run.native.has(node)) return [];
+  const writes = run.fileWrites.filter(
+    (each) =>
+      each.node === node && each.startsStep && each.order > received && each.order < observer.responded,
+  );
+  const paths = new Set(writes.filter(({ order }) => order < crash.at).map(({ path }) => path));
+  const background = writes.filter(({ operation, path }) => operation === undefined && paths.has(path));
+  return [
+    ...background.filter(({ order }) => order < crash.at).slice(-CRASH_WRITES_MAX),
+    ...background.filter(({ order }) => order > crash.at).slice(0, CRASH_WRITES_MAX),
+  ].map(({ order }) => ({ at: order, resource: '' }));
 }
 
 function latestFirst(calls: readonly Call[]): StepReference[] {

@@ -27,7 +27,7 @@ import { resumed } from './stages/stall.ts';
 import { truncated } from './stages/truncation.ts';
 import { unattributedRace } from './stages/unattributed-race.ts';
 import { finished, handed } from './stages/work.ts';
-import { lastObserver, suspectsOf } from './suspects.ts';
+import { failingObserver, lastObserver, suspectsOf } from './suspects.ts';
 import { withTransactions } from './transactions.ts';
 import { isSupported } from './wire-evidence.ts';
 
@@ -96,7 +96,19 @@ export function isStall(anomaly: Anomaly): boolean {
   return symptom === 'outage' || symptom === 'error' || symptom === 'unhealthy';
 }
 
-function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Diagnosis | undefined {
+/** The whole witness is examined first. If that shows no cause, the part up to the wrong result is. */
+function firstDefect(run: Recording, input: MechanismInput): Diagnosis | undefined {
+  const [last, failing] = [lastObserver(run, input.anomaly), failingObserver(run, input.anomaly)];
+  const found = defectSeenBy(last, run, input);
+  const isKnown = found !== undefined && found.stage !== 'unknown';
+  return isKnown || failing === last ? found : defectSeenBy(failing, run, input);
+}
+
+function defectSeenBy(
+  observer: Request | undefined,
+  run: Recording,
+  { anomaly, unshrunk }: MechanismInput,
+): Diagnosis | undefined {
   const { symptom } = anomalyTraits(anomaly);
   const supported = (found: Diagnosis | undefined, ...subjects: Request[]): Diagnosis | undefined =>
     found && isSupported(run, found, subjects) ? found : undefined;
@@ -112,8 +124,7 @@ function firstDefect(run: Recording, { anomaly, unshrunk }: MechanismInput): Dia
     run.history.outcomeOf(op) === 'ok' && !run.requestOf({ operation: op });
   if (run.wire !== undefined && anomaly.ops.some((op) => run.history.accessAt(op) === 'read' && isUnseen(op)))
     return undefined;
-  const suspects = isStall(anomaly) ? [] : suspectsOf(run, anomaly);
-  const observer = lastObserver(run, anomaly);
+  const suspects = isStall(anomaly) ? [] : suspectsOf(run, anomaly, observer);
   const runs = [...(unshrunk ? [recordingOf(unshrunk)] : []), run];
   const usuals = new Map<string, Usual | undefined>();
   const usualFor = ({ f }: Request): Usual | undefined => {

@@ -20,7 +20,7 @@ export interface Suspect {
   readonly hasId: boolean;
   /** The calls that the attempts caused, and the background calls that contain the id. */
   readonly trail: readonly Call[];
-  /** The last operation of the witness, which revealed the anomaly. */
+  /** The operation of the witness that revealed the anomaly. */
   readonly observer: Request;
   /** If set, only a race with one of these requests can explain the anomaly. */
   readonly rivals?: readonly Request[];
@@ -39,10 +39,19 @@ export function lastObserver(run: Recording, { ops }: Anomaly): Request | undefi
     .at(-1);
 }
 
+/** A witness may go on after the wrong result, to show that nothing was lost. Its checker then names a culprit. */
+export function failingObserver(run: Recording, anomaly: Anomaly): Request | undefined {
+  const ops = anomaly.ops.filter((op) => op === fieldsOf(anomaly.detail).culprit);
+  return lastObserver(run, { ...anomaly, ops }) ?? lastObserver(run, anomaly);
+}
+
 /** The witness's writes come first, and later writes before earlier ones. */
-export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
+export function suspectsOf(
+  run: Recording,
+  anomaly: Anomaly,
+  observer: Request | undefined = failingObserver(run, anomaly),
+): Suspect[] {
   const witness = run.requests.filter(({ index }) => anomaly.ops.includes(index));
-  const observer = lastObserver(run, anomaly);
   if (observer === undefined || !witness.some(({ outcome }) => outcome === 'ok')) return [];
   const key = anomaly.key ?? observer.key;
   const writes = run.requests.filter(

@@ -40,3 +40,29 @@ it('does not blame a read that was repeated, or a truncation that was no rewrite
   };
   for (const finish of [repeated, compacted]) expect(afterEmptyRead(['read'], finish)).toContain('not known');
 });
+
+/** The witness ends with a read that finds the element again. */
+function transientMiss(isRewritten) {
+  const run = new ScriptedRun();
+  run.request('add', 7).write('data', '[7]', 5).end();
+  const writer = isRewritten && run.request('add', 8).file('truncate', ['data'], { bytes: 0 }, 5);
+  const reader = load(run.request('read'), '');
+  if (writer) writer.write('data', '[7,8]', 5).end();
+  reader.end('ok', []);
+  load(run.request('read'), '[7,8]').end('ok', [7, 8]);
+  return { run, detail: { element: 7, culprit: reader.operation } };
+}
+
+it('names the empty read of the culprit, although a later read went well', () => {
+  const { run, detail } = transientMiss(true);
+  expect(run.diagnose('stale', detail).name).toBe('truncated-file');
+});
+
+it("cites and shows the culprit's read if the cause is not known", () => {
+  const { run, detail } = transientMiss(false);
+  expect(run.explain('stale', detail)).toMatch(/not known.*read 0 bytes/s);
+  expect(run.keySteps('stale', detail).map(({ title }) => title)).toEqual([
+    'write data',
+    'read data (0 bytes)',
+  ]);
+});

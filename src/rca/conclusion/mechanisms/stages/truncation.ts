@@ -52,7 +52,19 @@ export function emptyRead(
   return [truncation, read, refill].map((action) => attributedEvent(run, action));
 }
 
-function attributedEvent(run: Recording, action: FileAction): CauseEvent {
+/** The request's last read of a file from which it got no data at all. Such a read is not among the calls. */
+export function fruitlessRead(
+  run: Recording,
+  { node, index, received, responded }: Request,
+): FileAction | undefined {
+  const reads = run
+    .fileActions(node, received, responded)
+    .filter(({ call, operation, error }) => call === 'read' && operation === index && !error);
+  const withData = new Set(reads.filter(({ data }) => data?.length !== 0).map(({ paths }) => paths[0]));
+  return reads.findLast(({ paths }) => !withData.has(paths[0]));
+}
+
+export function attributedEvent(run: Recording, action: FileAction): CauseEvent {
   const request = run.requestOf(action);
   return { ...fileEvent(run, action.at), operation: request && operationLabel(request) };
 }
