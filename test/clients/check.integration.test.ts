@@ -54,7 +54,12 @@ const MISTAKES = [
     'POST /account/',
     /http\.setUp .*\n {2}request +POST \/account\/0 \{"balance":10\}/,
   ],
-  ['bank', "amount: '{amount}'", 'amount: 3', /returned \{"0":7,"1":13,.* expects \{"0":6,"1":14,[^;\n]*\n/],
+  [
+    'bank',
+    "amount: '{amount}'",
+    "amount: 3, note: '{amount}'",
+    /returned \{"0":7,"1":13,.* expects \{"0":6,"1":14,[^;]*; if the response to /,
+  ],
   ['queue', ', empty: 404', '', /say with "empty"/],
   ['effects', ', ok: 409', '', /409; the workload repeats some operations on purpose/],
   ['effects', 'GET /orders, pattern', 'GET /jobs, pattern', /http\.effects .*404; check the path/],
