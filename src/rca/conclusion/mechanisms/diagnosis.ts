@@ -172,6 +172,7 @@ export interface Diagnosis {
   /** A familiar name for what was found, if the stage alone would describe it badly. */
   readonly name?:
     | 'endless-wait'
+    | 'lost-delivery'
     | 'lost-message'
     | 'stale-fill'
     | 'torn-record'

@@ -26,7 +26,7 @@ import { retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
 import { truncated } from './stages/truncation.ts';
 import { unattributedRace } from './stages/unattributed-race.ts';
-import { finished, handed } from './stages/work.ts';
+import { delivered, finished, handed } from './stages/work.ts';
 import { failingObserver, lastObserver, suspectsOf } from './suspects.ts';
 import { withTransactions } from './transactions.ts';
 import { isSupported } from './wire-evidence.ts';
@@ -148,6 +148,7 @@ function defectSeenBy(
     (observer && supported(returned(run, observer, usualFor(observer)), observer)) ??
     firstOf(STAGE_CHECKS, (check) => firstOf(journeys, (each) => checkedStage(check, each))) ??
     (journeys[0] && unattributedRace(journeys[0])) ??
+    firstOf(journeys, (each) => checkedStage(delivered, each)) ??
     supported(accountOf(journeys))
   );
 }
@@ -160,7 +161,7 @@ export function isOtherCause({ stage }: { stage: string }, shrunk: { stage: stri
 /** The steps that the diagnosis cites, and the others that touch the anomaly's data. */
 export function evidenceOf(input: MechanismInput): Evidence {
   if (!hasRecordedCalls(input)) return { cited: [], related: [] };
-  const { events = [], main } = diagnose(input) ?? {};
+  const { events = [], main, name } = diagnose(input) ?? {};
   const reference = (event: CauseEvent): StepReference => ({
     at: event.action,
     resource: event.kind === 'call' ? event.resource : '',
@@ -170,9 +171,11 @@ export function evidenceOf(input: MechanismInput): Evidence {
     .map(reference);
   const run = recordingOf({ ...input, actions: input.actions! });
   const isOutage = anomalyTraits(input.anomaly).symptom === 'outage';
+  // Data that was lost on its way to a worker has no steps besides the cited ones.
+  const isComplete = name === 'lost-delivery' && cited.length > 1;
   return {
     cited,
     main: main && reference(main),
-    related: isOutage ? [] : dataTrail(run, input.anomaly, cited),
+    related: isOutage || isComplete ? [] : dataTrail(run, input.anomaly, cited),
   };
 }

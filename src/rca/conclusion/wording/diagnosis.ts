@@ -71,6 +71,7 @@ const HEADLINES: { readonly [S in Stage]: Readonly<Record<Defects[S], string>> }
 
 const FAMILIAR_NAMES = {
   'endless-wait': 'A node kept waiting for a reply that never came',
+  'lost-delivery': 'An item was taken from its queue, but the reply that carried it was lost',
   'lost-message': 'A message was not passed on',
   'stale-fill': 'An old value was put into the cache after its invalidation',
   'torn-record': 'A node could not start with a torn record in its file',

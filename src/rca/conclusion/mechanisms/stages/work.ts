@@ -1,5 +1,5 @@
 /** The stages of work that takes several steps: handed to a worker, and finished. */
-import { appliedAt, type Call, decidingCall, isSameData, isUnsuccessful, NEVER } from '../calls.ts';
+import { appliedAt, type Call, decidingCall, fateAt, isSameData, isUnsuccessful, NEVER } from '../calls.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { callEvent, crashEvent, diagnosis, eventAt, type Optional } from '../events.ts';
 import {
@@ -127,7 +127,7 @@ export function finished(journey: Journey): Diagnosis | undefined {
     take !== undefined || omission !== undefined || observer.calls.some(({ kind }) => kind === 'read');
   const isSkipped = omission !== undefined && (take !== undefined || isUsuallyAwaited(journey));
   if (!isSkipped && !(isInterrupted && isDue)) return undefined;
-  return diagnosis(['finished', 'missing'], request, [
+  const found = diagnosis(['finished', 'missing'], request, [
     ...[
       symptom === 'partial' || take ? last : representative(journey, last),
       take,
@@ -138,6 +138,40 @@ export function finished(journey: Journey): Diagnosis | undefined {
     !isInterrupted && lastBreak(run, node, unattempted(journey)!.peer, answered),
     ...(request.responded > last.sent && take === undefined ? responseAfter(journey, last) : []),
   ]);
+  return last === take && isLostTake(take) ? { ...found, name: 'lost-delivery' } : found;
+}
+
+/**
+ * The data left its queue only in replies that never arrived. No worker had it, so a later call that seems to
+ * contain a short id, such as a heartbeat, does so by chance.
+ */
+export function delivered(journey: Journey): Diagnosis | undefined {
+  const { run, request, observer, trail, hops, symptom, fetch: take } = journey;
+  if (symptom !== 'missing' || !mayBeMissed(journey) || take === undefined) return undefined;
+  if (!isLostTake(take) || take.answered > observer.responded) return undefined;
+  const own = hops.filter((call) => !run.isOfWorker(call));
+  const put = own.findLast(
+    (call) => call.change === 'adds' && isSameData(call, take) && call.received < take.answered,
+  );
+  const wasFetched = trail.some(
+    (call) =>
+      run.isOfWorker(call) &&
+      call.confirmed !== NEVER &&
+      !call.isVoid &&
+      (call.change === 'takes' || call.kind === 'read') &&
+      isSameData(call, take),
+  );
+  if (put === undefined || wasFetched || own.some((call) => isObserved(journey, call))) return undefined;
+  // Redis may answer the waiting pop before the push, so the push is dated by its arrival.
+  const events = [
+    callEvent(run, take),
+    { ...callEvent(run, put), at: put.received, atMs: run.msAt(put.received) },
+  ];
+  return { ...diagnosis(['finished', 'missing'], request, events), name: 'lost-delivery' };
+}
+
+function isLostTake(call: Call): boolean {
+  return call.change === 'takes' && call.confirmed === NEVER && fateAt(call, NEVER) === 'reply-lost';
 }
 
 /** Whether a usual request waits for a write that this one lacks. A program may alternate between files. */

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest';
+import { ScriptedRun } from './testing/scripted-run.ts';
+
+/** The heartbeat happens to contain the id of the job. */
+function queueRun(take) {
+  const run = new ScriptedRun();
+  run.request('add', 1).call('redis', 'LPUSH jobs 1', '1').end();
+  take(run.task('worker')).call('redis', 'LPUSH heartbeats worker-1', '1');
+  run.request('read').call('redis', 'SMEMBERS done', []).end();
+  return run;
+}
+const POP = ['redis', 'BRPOP jobs 5', ['jobs', '1']];
+
+it('blames the lost reply that carried the only job, and shows no later heartbeat', () => {
+  const run = queueRun((worker) => worker.loseReply(...POP));
+  expect(run.explain('lost', { id: 1 })).toMatch(/^An item was taken .*LPUSH jobs 1.*BRPOP.*got no reply/s);
+  const bodies = run.keySteps('lost', { id: 1 }).map(({ body }) => body);
+  expect(bodies).toEqual(expect.arrayContaining(['jobs 1', 'jobs 5']));
+  expect(bodies.join()).not.toContain('heartbeats');
+});
+
+it.each([
+  ['the job arrived', (worker) => worker.call(...POP)],
+  ['the job arrived later', (worker) => worker.loseReply(...POP).call(...POP)],
+  ['the reply was empty', (worker) => worker.loseReply('redis', 'BRPOP jobs 5', 'nil')],
+])('blames no lost reply if %s', (_, take) => {
+  expect(queueRun(take).diagnose('lost', { id: 1 })?.name).not.toBe('lost-delivery');
+});
