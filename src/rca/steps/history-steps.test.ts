@@ -73,3 +73,15 @@ it.each([
     );
   },
 );
+
+it.each([
+  [0, ['n1 received nothing from other nodes between this request and its response']],
+  [15, []],
+])("a result considers all polls of its operation: a peer's message at step %i", (order, notes) => {
+  const history = History.of(['invoke', 'ok'].map((type) => ({ timeNs: 0, type, process: 0, f: 'read' })));
+  const sent = (from, at) => ({ from, to: 'n1', order: at, received: { order: at + 1 } });
+  const polls = [10, 20].map((at) => ({ ...sent('client', at), operation: 0, response: { order: at + 2 } }));
+  const rest = { nodes: ['n1', 'n2'], witness: new Set([0]), stops: [], writes: [] };
+  const messages = [...polls, sent('n2', order)];
+  expect(new HistorySteps({ history, orders: [9, 30], messages, ...rest }).steps()[1].notes).toEqual(notes);
+});

@@ -161,8 +161,15 @@ export class HistorySteps {
     const response = request.response ?? messages.find(isReply);
     if (received === undefined || response === undefined || this.#input.isPartial) return [];
     const isMeanwhile = (order = -1) => order > received.order && order < response.order;
-    const isFromPeer = (each: Message) =>
-      each.to === node && each.from !== client && isMeanwhile(each.received?.order);
+    // The note is shown for the whole operation, which may have polled the node many times.
+    const since = this.#requests.get(operation)!.find((each) => each.to === node && each.received)!
+      .received!.order;
+    const isFromPeer = ({ from, to, received: receipt }: Message) =>
+      to === node &&
+      from !== client &&
+      receipt !== undefined &&
+      receipt.order > since &&
+      receipt.order < response.order;
     const unsynced = writes.filter(
       (write) =>
         write.node === node &&

@@ -40,3 +40,13 @@ export function hitSteps(
     };
   });
 }
+
+/** The request that a fault has hit and its reply are key steps, whatever the conclusion cites. */
+export function withHitCallsMarked(steps: readonly Draft[], hits: ReadonlySet<TracedHit>): Draft[] {
+  const messages = [...hits].flatMap(({ request }) => [request, request?.response]);
+  const isHit = ({ kind, order, call }: Draft): boolean =>
+    kind === 'message' && messages.some((each) => each?.order === order && each.call === call);
+  return steps.map((step) =>
+    step.emphasis === undefined && isHit(step) ? { ...step, emphasis: 'related' } : step,
+  );
+}

@@ -13,6 +13,8 @@ export interface TracedHit {
   readonly hit: StepHit;
   /** The invocation that caused the request. Undefined if none did, or if that is uncertain. */
   readonly operation?: number | undefined;
+  /** The request that was hit, or whose reply was. Of several that were sent together, it is the first. */
+  readonly request?: Message | undefined;
 }
 
 /** A list of steps shows at most this many hits, besides those of the witness's own requests. */
@@ -35,21 +37,22 @@ export function tracedHits(
     const value = Object(armings[i] === undefined ? {} : history.valueAt(armings[i]));
     return hitsOf(record).map((hit) => {
       const sent = messages.filter(({ timeNs }) => timeNs / 1e6 === hit.atMs);
-      const operation = operationOf(hit, value.at === 'reply', sent);
-      return { record, value, hit, operation };
+      const requests = requestsOf(hit, value.at === 'reply', sent);
+      const [request] = requests;
+      const isCertain = requests.every(({ operation }) => operation === request!.operation);
+      return { record, value, hit, request, operation: isCertain ? request?.operation : undefined };
     });
   });
   return hits.sort((a, b) => a.hit.atMs - b.hit.atMs);
 }
 
 /** `sent` has the messages of that instant. A node may send those of several operations at once. */
-function operationOf(hit: StepHit, isReply: boolean, sent: readonly Message[]): number | undefined {
+function requestsOf(hit: StepHit, isReply: boolean, sent: readonly Message[]): Message[] {
   const requests = sent
     .flatMap((message) => (isReply ? (message.request ?? []) : message.request ? [] : message))
     .filter(({ from, to }) => (hit.isFromClient ? to : from) === hit.node);
   const named = requests.filter(({ call }) => call?.name === hit.step);
-  const operations = new Set((named.length > 0 ? named : requests).map(({ operation }) => operation));
-  return operations.size === 1 ? [...operations][0] : undefined;
+  return named.length > 0 ? named : requests;
 }
 
 /** How long the hit held a message, or kept its node from running. The heal ends that early. */

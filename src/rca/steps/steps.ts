@@ -16,13 +16,14 @@ import type { Draft } from './draft.ts';
 import { envMessagesOf } from './env-messages.ts';
 import { fileSteps, preventedCallText } from './file-steps.ts';
 import { HistorySteps } from './history-steps.ts';
+import { withoutInheritedReads } from './inherited-reads.ts';
 import { type Evidence, withKeyStepsMarked, withKeyStepsShown } from './key-steps.ts';
 import { messageSteps } from './message-steps.ts';
 import { type Message, messagesOf } from './messages.ts';
 import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
 import { limited } from './payload.ts';
 import { withRepeatsFolded } from './repeats.ts';
-import { hitSteps, withArmingsAsRoutine } from './step-fault-steps.ts';
+import { hitSteps, withArmingsAsRoutine, withHitCallsMarked } from './step-fault-steps.ts';
 import { notableHits, tracedHits } from './step-hits.ts';
 import { withOthersFolded, withWitnessMarked } from './witness-steps.ts';
 
@@ -99,7 +100,8 @@ export function stepsOf(input: StepsInput): RunSteps {
   const details = logDetails(actions);
   const hits = tracedHits(history, input.faults, messages);
   const notable = notableHits(hits, history, [...witness], (input.untilNs ?? Infinity) / 1e6);
-  const drafts = inOrder([...others, ...sent, ...hitSteps(hits, notable, actions)]).map((step): Draft => {
+  const attributed = withoutInheritedReads([...others, ...sent], messages, nodes);
+  const drafts = inOrder([...attributed, ...hitSteps(hits, notable, actions)]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
       lane === 'client' && operation !== undefined ? processLane(history.processAt(operation)) : lane;
@@ -116,7 +118,10 @@ export function stepsOf(input: StepsInput): RunSteps {
   const isEssential = (step: Draft) =>
     isPartOfOperation(step) || isLandmark(step) || step.isDecisive === true || step.emphasis !== undefined;
   const marked = withKeyStepsMarked(withWitnessMarked(drafts, history, witness), actions, evidence);
-  const folded = withRepeatsFolded(withBurstsFolded(marked, native), isEssential);
+  const folded = withRepeatsFolded(
+    withBurstsFolded(withHitCallsMarked(marked, notable), native),
+    isEssential,
+  );
   const { steps, frames } = finished(withKeyStepsShown(withOthersFolded(folded, witness)), input);
   return {
     steps,
