@@ -30,5 +30,8 @@ it('passes with the fix, and fails without it', async () => {
   const fixed = await vitest();
   expect(fixed.exitCode, fixed.all).toBe(0);
   user.write('server.mjs', withLostWrites(user.read('server.mjs')));
-  expect(await vitest()).toMatchObject({ exitCode: 1, all: expect.stringContaining('not fixed') });
+  expect(await vitest()).toMatchObject({
+    exitCode: 1,
+    all: expect.stringMatching(/(reproduced|not fixed): the saved run/),
+  });
 });

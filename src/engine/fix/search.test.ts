@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { searchWith } from './search.ts';
 
 const BASELINE = { readyNs: 0, variants: { reseeded: { failing: 30, runs: 60 } } };
@@ -28,4 +28,25 @@ it('says why it has not run all costly variants', async () => {
   expect(status).toBe('fixed');
   expect(now.runs).toBeLessThan(60);
   expect(message).toContain('that is enough evidence, so the remaining variants were not run');
+});
+
+it.each([
+  ['fails', { valid: false }, 'reproduced: the saved run fails', 0],
+  [
+    'masked',
+    { valid: 'unknown', evidence: { notReady: 'n1 exited' } },
+    'the failure was not tested, because the nodes did not start',
+    1,
+  ],
+])('ends early after an exact run of the kind "%s"', async (kind, outcome, message, runs) => {
+  const exact = { kind, variant: {}, outcome, cost: 1 };
+  const runner = {
+    exact,
+    readyNs: 0,
+    families: ['reseeded'],
+    run: vi.fn(async () => exact),
+    onFormerDisk: async () => null,
+  };
+  expect(await searchWith(runner, { baseline: BASELINE })).toMatchObject({ valid: outcome.valid, message });
+  expect(runner.run).toHaveBeenCalledTimes(runs);
 });

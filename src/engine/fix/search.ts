@@ -29,6 +29,12 @@ const INTERRUPTED = 'the check was interrupted';
 const ONLY_A_NEW_SEED =
   'no variant fails, but a new seed has the same anomaly: the fix is incomplete, or this is another bug';
 
+const NOT_STARTED: Conclusion = {
+  status: 'inconclusive',
+  valid: 'unknown',
+  message: 'the failure was not tested, because the nodes did not start',
+};
+
 /** Without a baseline, the families share the variants in this proportion. */
 const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loaded: 0.25, reseeded: 0.05 };
 
@@ -73,7 +79,8 @@ async function searchOnce(
   const isHit = (run: VariantRun | undefined): run is InvalidRun =>
     isInvalid(run) && (!ignoresOthers || run.kind === 'fails');
   if (exact.kind === 'fails' || (exact.outcome.valid === false && !ignoresOthers))
-    return { ...ofExact, ...invalid(exact, 'the saved run'), now: NO_RUNS };
+    return { ...ofExact, ...invalid(exact, 'the saved run', 'reproduced'), now: NO_RUNS };
+  if (await cannotStart(runner)) return { ...ofExact, ...NOT_STARTED, now: NO_RUNS };
   const lateNs = Math.max(0, runner.readyNs - (known.baseline?.readyNs ?? 0));
   const failed = (run: InvalidRun, which: string, runs: number): VariantSearch => {
     const { outcome, variant, kind } = run;
@@ -136,6 +143,13 @@ async function searchOnce(
     now,
     ...(isInterrupted && { isInterrupted }),
   };
+}
+
+/** A run with another seed rules out that only the timing of the exact run has kept the nodes from starting. */
+async function cannotStart(runner: VariantRunner): Promise<boolean> {
+  const isNotReady = (run: VariantRun | null): boolean =>
+    run?.kind === 'masked' && run.outcome?.evidence.notReady !== undefined;
+  return isNotReady(runner.exact) && isNotReady(await runner.run({ family: 'reseeded', index: 0 }, 0));
 }
 
 /** An edit that breaks the system also removes the failure. So the exact run or a new seed must be valid. */
@@ -205,9 +219,9 @@ function isSettled(before: Tally | null, now: Tally): boolean {
 
 type Conclusion = Pick<FixSummary, 'status' | 'valid' | 'message'>;
 
-function invalid({ kind }: VariantRun, which: string): Conclusion {
+function invalid({ kind }: VariantRun, which: string, label = 'not fixed'): Conclusion {
   return kind === 'fails'
-    ? { status: 'fails', valid: false, message: `not fixed: ${which} fails` }
+    ? { status: 'fails', valid: false, message: `${label}: ${which} fails` }
     : { status: 'inconclusive', valid: false, message: `${which} fails in another way` };
 }
 
