@@ -18,3 +18,18 @@ it('never has the reader install faultline from a registry', () => {
     'npm install --no-save ./faultline-1.0.0.tgz pg@1.0.0',
   ]);
 });
+
+it('lists a Python package whose bytecode was read, and none for its metadata', () => {
+  const project = mkdtempSync(path.join(tmpdir(), 'installations-'));
+  onTestFinished(() => rmSync(project, { recursive: true }));
+  const installed = (file) => path.join(project, 'site-packages', file);
+  for (const name of ['amqp', 'pip']) {
+    const info = `${name}-1.0.dist-info`;
+    mkdirSync(installed(info), { recursive: true });
+    writeFileSync(installed(`${info}/RECORD`), `${name}/__init__.py,,\n${info}/entry_points.txt,,\n`);
+  }
+  const read = ['amqp/__pycache__/__init__.cpython-312.pyc', 'pip-1.0.dist-info/entry_points.txt'];
+  expect(usedVersions(read.map(installed), [], [], {})).toEqual([
+    { name: 'amqp', version: '1.0', source: 'pip' },
+  ]);
+});

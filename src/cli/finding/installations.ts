@@ -104,7 +104,13 @@ function namedPackage(directory: string, source: Version['source']): Version {
 }
 
 function pythonPackages(dir: string, read: readonly string[]): Version[] {
-  const used = new Set(read.map((file) => path.relative(dir, file)));
+  const used = new Set(
+    read
+      // Python reads only the bytecode of a compiled module, which the package's record may lack.
+      .map((file) => path.relative(dir, file).replace(/__pycache__\/([^/.]+)\.[^/]*pyc$/, '$1.py'))
+      // A search for plug-ins reads the metadata of every installed package.
+      .filter((file) => !file.includes('.dist-info/')),
+  );
   const isUsed = (name: string): boolean =>
     (readText(path.join(dir, name, 'RECORD')) ?? '')
       .split('\n')

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { keyPackages } from './key-packages.ts';
 
 const VERSIONS = [
-  ...['@a/queue', 'driver', 'orm'].map((name) => ({ name, version: '1', source: 'npm' })),
+  ...['@a/queue', 'driver', 'orm', 'adapter'].map((name) => ({ name, version: '1', source: 'npm' })),
   { name: 'task_queue', version: '1', source: 'pip' },
 ];
 const TEXTS = new Map([
@@ -10,12 +10,19 @@ const TEXTS = new Map([
   ['/p/requirements.txt', '# comment\nTask-Queue[redis]==1'],
 ]);
 const USES = new Map([
+  ['@a/queue', ['adapter']],
   ['orm', ['pool']],
   ['pool', ['orm', 'driver']],
 ]);
-const FILES = ['node_modules/driver/query.js', 'node_modules/@a/queue/done.js', 'server.mjs'];
+const FILES = [
+  'node_modules/driver/query.js',
+  'node_modules/@a/queue/done.js',
+  'server.mjs',
+  'node_modules/adapter/index.js',
+];
 
 it.each([
+  [{ lanes: ['n1'], emphasis: 'main', stack: [0, 3, 1, 2] }, ['@a/queue', 'driver']],
   [{ lanes: ['n1'], emphasis: 'main', stack: [0, 1, 2] }, ['@a/queue', 'driver']],
   [{ lanes: ['n1'], emphasis: 'main', stack: [2] }, ['orm', 'task_queue']],
   [{ lanes: ['n1'], emphasis: 'main', stack: [0, 2] }, ['orm', 'driver']],

@@ -20,7 +20,9 @@ export function keyPackages(
     [...new Set(names.map(normalized))].flatMap((name) =>
       libraries.filter((each) => normalized(each.name) === name),
     );
-  const cited = loaded(steps === undefined ? [] : citedPackages(steps));
+  const cited = loaded(
+    steps === undefined ? [] : citedStacks(steps).flatMap((each) => withoutHelpers(each, uses)),
+  );
   const direct = loaded([...texts].flatMap(([file, text]) => dependenciesIn(file, text)));
   if (cited.length === 0) return direct;
   // A library that calls its driver from a callback leaves no frame of its own in the stack.
@@ -34,14 +36,28 @@ function dependsOn(name: string, dependency: string, uses: ReadonlyMap<string, r
   return reached.has(dependency);
 }
 
-/** The outermost comes first: it is the one that the project calls. */
-function citedPackages({ steps, frames, addresses }: RunSteps): string[] {
+/** A helper, such as a promise adapter, serves another package of the stack, and does not use the driver. */
+function withoutHelpers(stack: readonly string[], uses: ReadonlyMap<string, readonly string[]>): string[] {
+  const driver = stack.at(-1)!;
+  return stack.filter(
+    (name) =>
+      name === driver || dependsOn(name, driver, uses) || !stack.some((each) => dependsOn(each, name, uses)),
+  );
+}
+
+/** The packages of each cited step. The outermost comes first: it is the one that the project calls. */
+function citedStacks({ steps, frames, addresses }: RunSteps): string[][] {
   // The stack of a client's step has faultline's own libraries.
   const nodes = new Set(addresses.map(({ node }) => node));
   return steps
     .filter((step) => isCited(step) && nodes.has(step.lanes[0]!))
-    .flatMap(({ stack = [] }) => stack.toReversed())
-    .flatMap((index) => /^(@[^/]+\/)?[^/]+/.exec(packagePath(frames[index]?.file ?? '') ?? '')?.[0] ?? []);
+    .map(({ stack = [] }) =>
+      stack
+        .toReversed()
+        .flatMap(
+          (index) => /^(@[^/]+\/)?[^/]+/.exec(packagePath(frames[index]?.file ?? '') ?? '')?.[0] ?? [],
+        ),
+    );
 }
 
 function dependenciesIn(file: string, text: string): string[] {
