@@ -10,6 +10,7 @@ import { readExplainedRun } from '../store/explained-run.ts';
 import { guarded } from '../store/file-errors.ts';
 import { checkOutput, outputError } from '../store/output-file.ts';
 import { displayPath } from '../text/format.ts';
+import { withKnownCauseFirst } from '../views/best-cause.ts';
 import type { ReportInput } from '../views/report.ts';
 import { preliminaryCause } from './explain/anomaly-cause.ts';
 import { recordedMessages } from './recorded-messages.ts';
@@ -79,7 +80,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
       ...input,
       ...dir,
       ...(isFailedRun && { conclusion: conclusionOfRun(input) }),
-      ...(cause && { cause }),
+      ...(cause && { cause: withKnownCauseFirst(cause) }),
       ...(messages && { messages }),
       ...(explained && { explained }),
     }),

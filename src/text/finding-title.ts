@@ -6,7 +6,7 @@ import { faultNouns } from '../views/suite-failure.ts';
 
 const OUTCOMES: Readonly<Record<AnomalySeverity, string>> = {
   crash: 'A process exits',
-  loss: 'An acknowledged operation is lost',
+  loss: 'An operation that was acknowledged to its client is lost',
   inconsistency: 'Results are inconsistent',
   duplication: 'An operation takes effect twice',
   internal: 'An internal error occurs',

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { conclusionLines } from './explain/console.ts';
 import { findingMarkdown } from './finding.ts';
 import { findingTitle } from './finding-title.ts';
 
@@ -28,7 +29,7 @@ it.each([
       keyPackages: [],
       versions: [{ name: 'db', version: 'SHA-256 0', source: 'program' }],
     },
-    'An acknowledged operation is lost after a connection reset, with db',
+    'An operation that was acknowledged to its client is lost after a connection reset, with db',
   ],
 ])('has a short title for %j', (fields, title) => {
   expect(findingTitle({ ...FINDING, ...fields })).toBe(title);
@@ -56,4 +57,20 @@ it.each([
   const conclusions = { conclusion: ['Shrunk.', 'Outcome.'], originalConclusion: ['Original.'], diagnosis };
   const markdown = findingMarkdown({ ...FINDING, cause: { ...FINDING.cause, ...conclusions } });
   expect(markdown.split(/## Conclusion|## Steps/)[1].trim()).toMatch(expected);
+});
+
+it.each([
+  ['unknown', 'Original.', false],
+  ['committed', 'Shrunk.', true],
+])('marks steps only for the printed conclusion, as the console does: %s', (stage, first, isMarked) => {
+  const step = { kind: 'message', atMs: 1, lanes: ['a', 'b'], title: 'GET', emphasis: 'main' };
+  const cause = {
+    ...FINDING.cause,
+    ...{ conclusion: ['Shrunk.', 'Outcome.'], originalConclusion: ['Original.'], diagnosis: { stage } },
+    steps: { steps: [step], frames: [], addresses: [], omitted: 1 },
+  };
+  const [markdown, lines] = [findingMarkdown({ ...FINDING, cause }), conclusionLines(cause)];
+  expect(lines[0]).toBe(first);
+  for (const text of [markdown, lines.join()]) expect(text.includes('> marks')).toBe(isMarked);
+  expect(markdown).not.toContain('see the report');
 });

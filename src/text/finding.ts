@@ -1,4 +1,5 @@
 /** An exported finding as Markdown for an issue, and as lines for the console. */
+import { withKnownCauseFirst } from '../views/best-cause.ts';
 import {
   type FileEdit,
   type Finding,
@@ -31,6 +32,9 @@ const REASONS: Readonly<Record<OmissionReason, string>> = {
   results: "faultline's own output",
 };
 
+/** A queue or a broker has acknowledgments of its own. */
+const ACKNOWLEDGMENT = 'Here, "acknowledged" means that the client of the test got a success response.';
+
 /** Only the reporter knows these. The prompts are visible, so that they are not overlooked. */
 const REPORTER_SECTIONS: readonly string[] = [
   '## Expected behaviour',
@@ -41,8 +45,9 @@ const REPORTER_SECTIONS: readonly string[] = [
 ];
 
 export function findingMarkdown(finding: Finding): string {
-  const { failure, cause, versions, variables } = finding;
-  const { anomaly, advice = [] } = cause;
+  const { failure, versions, variables } = finding;
+  const cause = withKnownCauseFirst(finding.cause);
+  const { anomaly, conclusion = [], originalConclusion, advice = [] } = cause;
   const programs = versions.filter(({ source }) => source === 'program').map(({ name }) => name);
   const where =
     finding.reproduces === null
@@ -51,14 +56,15 @@ export function findingMarkdown(finding: Finding): string {
   const parts = [
     `# ${inert(findingTitle(finding))}`,
     `faultline, a fault injection tool, found this failure ${where}. ` +
-      `Its checker "${inert(failure.checker)}" reports the anomaly "${inert(failure.type)}".`,
+      `It reports the anomaly "${inert(failure.type)}".`,
     anomaly !== undefined && `> ${sentence(anomaly)}`,
+    finding.severity === 'loss' && ACKNOWLEDGMENT,
     ...REPORTER_SECTIONS,
     '## Conclusion',
-    ...[...conclusionSentences(cause), ...advice].map(sentence),
+    ...[...conclusion, ...otherCauseSentences(originalConclusion), ...advice].map(sentence),
     '## Steps',
     sentence(cause.summary),
-    fenced(timelineLines(cause).join('\n'), 'text'),
+    fenced(timelineLines(cause, 'the end of "Reproduce" below').join('\n'), 'text'),
     bullets(cause.findings),
     '## Versions',
     ...versionTables(finding),
@@ -69,7 +75,9 @@ export function findingMarkdown(finding: Finding): string {
     variables.length > 0 && `These environment variables need values: ${inert(variables.join(', '))}.`,
     finding.needsMachines && 'Add the options for your own hosts or cluster to the last command.',
     fenced([...finding.install, finding.reproduce].join('\n')),
-    `The last command prints INVALID and exits with 1 if the run fails. ${checkSentence(finding)} ` +
+    `The last command prints INVALID and exits with 1 if the run fails. ` +
+      `In its output, "${inert(failure.checker)}" names a checker of faultline, and not a promise of the system. ` +
+      `${checkSentence(finding)} ` +
       'Afterwards, `npx --no-install faultline explain latest` writes the report with every step.',
     '## Files',
     bullets(copiedLines(finding)),
@@ -83,20 +91,6 @@ export function exportedLines(finding: Finding): string[] {
     ...limited(copiedLines(finding)).map((line) => labelled('exported', line)),
     ...limited(omittedLines(finding)).map((line) => labelled('left out', line)),
     labelled('check', checkSentence(finding)),
-  ];
-}
-
-/** The best-known cause comes first. Of two known causes, that is the one which the files reproduce. */
-function conclusionSentences({ conclusion = [], originalConclusion, diagnosis }: Finding['cause']): string[] {
-  const isKnown = diagnosis !== undefined && diagnosis.stage !== 'unknown';
-  if (isKnown || originalConclusion === undefined)
-    return [...conclusion, ...otherCauseSentences(originalConclusion)];
-  return [
-    ...originalConclusion,
-    'That cause was recognized only in the run before shrinking. The rest of this report describes the ' +
-      'shrunk run, which has the same type of anomaly, but may have other values and times.',
-    // The last sentence says what the clients saw.
-    ...conclusion.slice(-1),
   ];
 }
 
@@ -141,7 +135,7 @@ function versionTables({ versions, keyPackages }: Finding): string[] {
     return [versionTable([...shown, ...others])];
   return [
     versionTable(shown),
-    `<details><summary>${plural(others.length, 'more package')} that the run loaded</summary>`,
+    `<details><summary>${plural(others.length, 'more package')} that the nodes or faultline's own test clients loaded</summary>`,
     versionTable(others),
     '</details>',
   ];

@@ -1,5 +1,6 @@
 /** The console output of `explain` and `shrink`: the conclusion, its evidence, and what to do next. */
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { withKnownCauseFirst } from '../../views/best-cause.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Cause, DiagramRow } from '../../views/report.ts';
 import type { RecordedRun } from '../../views/seed.ts';
@@ -17,8 +18,9 @@ export function paragraph(lines: readonly string[]): string[] {
 }
 
 /** The conclusion, followed by the run that it describes. */
-export function conclusionLines(cause: Explained['cause']): string[] {
-  const { conclusion, anomaly, firstViolation, summary, advice = [] } = cause;
+export function conclusionLines(given: Explained['cause']): string[] {
+  const cause = withKnownCauseFirst(given);
+  const { conclusion = [], anomaly, firstViolation, summary, advice = [] } = cause;
   const stated = [...conclusion, firstViolation?.message].join(' ').toLowerCase();
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
@@ -45,8 +47,8 @@ export function otherCauseSentences(original: readonly string[] | undefined): st
 }
 
 /** A long timeline keeps its witness and then its faults, and fills the remaining rows from its end. */
-export function timelineLines({ steps, story }: Pick<Cause, 'steps' | 'story'>): string[] {
-  if (steps !== undefined) return runStepLines(steps);
+export function timelineLines({ steps, story }: Pick<Cause, 'steps' | 'story'>, report?: string): string[] {
+  if (steps !== undefined) return runStepLines(steps, report);
   const { rows } = story;
   const rankOf = ({ isWitness, kind }: DiagramRow) => (isWitness ? 2 : Number(kind === 'fault'));
   const shown = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(-ROWS_MAX));

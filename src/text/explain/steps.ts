@@ -15,7 +15,10 @@ const IP_ADDRESS = /\b\d+\.\d+\.\d+\.\d+\b/g;
 const SENTENCES: readonly Step['kind'][] = ['start', 'stop', 'loss', 'receipt'];
 const DIRECTED: readonly Step['kind'][] = ['operation', 'result', 'message'];
 
-export function runStepLines({ steps, frames, addresses, omitted, limits = [] }: RunSteps): string[] {
+export function runStepLines(
+  { steps, frames, addresses, omitted, limits = [] }: RunSteps,
+  report = 'the report',
+): string[] {
   const rows = selectedRows(steps, (step) => (detailOf(step) === '' ? 1 : 2));
   const width = Math.min(WHO_WIDTH_MAX, Math.max(0, ...rows.map((row) => whoOf(row).length)));
   const names = new Map(addresses.map(({ node, address }) => [address, `<${node}>`]));
@@ -37,7 +40,7 @@ export function runStepLines({ steps, frames, addresses, omitted, limits = [] }:
   const legend = [
     rows.some(({ step }) => step.isWitness) && '! marks the operations of the anomaly and their steps.',
     rows.some(({ step }) => isCited(step)) && '> marks the steps that the conclusion cites.',
-    folded > 0 && `${plural(folded, 'more step')} ${folded === 1 ? 'is' : 'are'} folded; see the report.`,
+    folded > 0 && `${plural(folded, 'more step')} ${folded === 1 ? 'is' : 'are'} folded; see ${report}.`,
     name && `${name} stands for that node's IP address.`,
   ].filter(Boolean);
   return [
