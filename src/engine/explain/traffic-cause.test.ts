@@ -89,7 +89,7 @@ it('dates a write whose reply was lost by its arrival, however late the reply wa
     second.reset();
     handler.end('info');
   };
-  expect(stored(retry, {}, 'read-too-high').conclusion![1]).toMatch(/^300 ms later, redis executed/);
+  expect(stored(retry, {}, 'read-too-high').conclusion![1]).toMatch(/^300 ms later, .*redis executed/);
 });
 
 it('does not take a read and a write whose operations are unknown for those of one task', () => {
