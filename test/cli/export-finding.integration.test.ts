@@ -10,7 +10,7 @@ const PASSWORD = 'made-up-pa55';
 const FILES = {
   'package.json': '{ "dependencies": { "forgetful": "1.2.3" } }',
   'node_modules/forgetful/package.json': '{ "name": "forgetful", "version": "1.2.3" }',
-  'node_modules/forgetful/index.js': 'exports.read = () => [];',
+  'node_modules/forgetful/index.js': "require('fs').readdirSync(__dirname); exports.read = () => [];",
   'notes.txt': 'no run reads this',
   'config.json': JSON.stringify({ token: TOKEN }),
   'api.cjs': `const { token } = JSON.parse(require('fs').readFileSync(__dirname + '/config.json'));

@@ -13,6 +13,8 @@ export function startUp(host: ProgramHost): string[] {
   const { loader } = host;
   const directories = [cwd, ...projects];
   for (const each of projects) host.kernel.files.expose(each);
+  // The loader follows a linked `node_modules`, and a package then reads its own files by their real paths.
+  for (const each of projects) host.kernel.files.expose(path.join(each, 'node_modules'));
   const process = host.builtin<NodeJS.Process>('process');
   const texts = (command.envFiles ?? []).map(({ file, isOptional }) => {
     const { existsSync, readFileSync } = host.builtin<typeof fs>('fs');
