@@ -10,7 +10,7 @@ it('makes key steps of the request that a fault hit, and of its reply', () => {
   const messages = messagesOf(run.actions);
   const steps = withHitCallsMarked(
     messageSteps(messages, [], new Set()),
-    new Set([{ request: messages[0] }]),
+    new Set([{ hit: { step: 'RPOP jobs' }, orders: [messages[0].order, messages[1].order] }]),
   );
   expect(steps.map(({ emphasis }) => emphasis)).toEqual(['related', 'related', undefined]);
 });

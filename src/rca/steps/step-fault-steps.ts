@@ -43,10 +43,14 @@ export function hitSteps(
 
 /** The request that a fault has hit and its reply are key steps, whatever the conclusion cites. */
 export function withHitCallsMarked(steps: readonly Draft[], hits: ReadonlySet<TracedHit>): Draft[] {
-  const messages = [...hits].flatMap(({ request }) => [request, request?.response]);
-  const isHit = ({ kind, order, call }: Draft): boolean =>
-    kind === 'message' && messages.some((each) => each?.order === order && each.call === call);
+  const marked = [...hits].flatMap(({ hit, orders = [] }) =>
+    orders.map((order) => {
+      // One action may send several commands.
+      const sent = steps.filter((step) => step.kind === 'message' && step.order === order);
+      return sent.find(({ call }) => call?.name === hit.step) ?? sent[0];
+    }),
+  );
   return steps.map((step) =>
-    step.emphasis === undefined && isHit(step) ? { ...step, emphasis: 'related' } : step,
+    step.emphasis === undefined && marked.includes(step) ? { ...step, emphasis: 'related' } : step,
   );
 }

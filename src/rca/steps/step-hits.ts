@@ -13,8 +13,8 @@ export interface TracedHit {
   readonly hit: StepHit;
   /** The invocation that caused the request. Undefined if none did, or if that is uncertain. */
   readonly operation?: number | undefined;
-  /** The request that was hit, or whose reply was. Of several that were sent together, it is the first. */
-  readonly request?: Message | undefined;
+  /** The indices of the actions that sent the request and its reply, as far as they are known. */
+  readonly orders?: readonly number[];
 }
 
 /** A list of steps shows at most this many hits, besides those of the witness's own requests. */
@@ -40,7 +40,8 @@ export function tracedHits(
       const requests = requestsOf(hit, value.at === 'reply', sent);
       const [request] = requests;
       const isCertain = requests.every(({ operation }) => operation === request!.operation);
-      return { record, value, hit, request, operation: isCertain ? request?.operation : undefined };
+      const orders = [request, request?.response].flatMap((each) => each?.order ?? []);
+      return { record, value, hit, orders, operation: isCertain ? request?.operation : undefined };
     });
   });
   return hits.sort((a, b) => a.hit.atMs - b.hit.atMs);
