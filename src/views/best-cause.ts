@@ -6,7 +6,7 @@ const ORIGIN_NOTE =
   'That cause was recognized only in the run before shrinking. The rest of this report describes the ' +
   'shrunk run, which has the same type of anomaly, but may have other values and times.';
 
-/** If only the original run has a known cause, it becomes the conclusion. It cites no step of the shrunk run. */
+/** If only the original run has a known cause, that becomes the conclusion, and no step is cited. */
 export function withKnownCauseFirst(cause: Cause): Cause {
   const { originalConclusion, ...rest } = cause;
   const { conclusion = [], diagnosis, steps } = cause;

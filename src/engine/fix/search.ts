@@ -145,7 +145,7 @@ async function searchOnce(
   };
 }
 
-/** A run with another seed rules out that only the timing of the exact run has kept the nodes from starting. */
+/** Another seed rules out that only the timing of the exact run has kept the nodes from starting. */
 async function cannotStart(runner: VariantRunner): Promise<boolean> {
   const isNotReady = (run: VariantRun | null): boolean =>
     run?.kind === 'masked' && run.outcome?.evidence.notReady !== undefined;

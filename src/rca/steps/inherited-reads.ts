@@ -1,5 +1,5 @@
 /**
- * A thread keeps the operation whose data it has read last. Redis has one thread, so the timeout of a blocking
+ * A thread keeps the operation whose data it read last. Redis has one thread, so the timeout of a blocking
  * pop passes a client's read on to an idle worker, whose heartbeats then seem to be steps of that read.
  */
 import type { Draft } from './draft.ts';
