@@ -87,7 +87,9 @@ function rankOf(step: Step, repetition: number): number {
   return (isWitness ? 2 : isDecisive ? 3 : 4) + (isOpaque ? 2 : 0) + 2 * repetition;
 }
 
-/** A client that waits for a result repeats one exchange. The first of a row of them stands for the others. */
+/**
+ * A client that waits for a result repeats one exchange. The first of a row of them stands for the others.
+ */
 function withPollsCounted(steps: readonly Step[]): Step[] {
   const shown: Step[] = [];
   for (const step of steps) {

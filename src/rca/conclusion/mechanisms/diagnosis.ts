@@ -189,7 +189,9 @@ export interface Diagnosis {
   readonly events: readonly CauseEvent[];
   /** The number of further writes that took part in a race, and are not among the events. */
   readonly uncitedWriteCount?: number;
-  /** Set if a write took effect more than twice before it was read. The events omit `uncitedCount` of these. */
+  /**
+   * Set if a write took effect more than twice before it was read. The events omit `uncitedCount` of these.
+   */
   readonly executions?: { readonly count: number; readonly uncitedCount: number };
   /** The faults of a shrunk run that no event shows. */
   readonly otherFaults?: { readonly labels: readonly FaultLabel[]; readonly areNeeded: boolean };

@@ -39,7 +39,10 @@ export function lastObserver(run: Recording, { ops }: Anomaly): Request | undefi
     .at(-1);
 }
 
-/** A witness may go on after the wrong result, to show that nothing was lost. Its checker then names a culprit. */
+/**
+ * A witness may go on after the wrong result, to show that nothing was lost. Its checker then names a
+ * culprit.
+ */
 export function failingObserver(run: Recording, anomaly: Anomaly): Request | undefined {
   const ops = anomaly.ops.filter((op) => op === fieldsOf(anomaly.detail).culprit);
   return lastObserver(run, { ...anomaly, ops }) ?? lastObserver(run, anomaly);
