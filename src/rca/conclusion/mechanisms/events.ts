@@ -5,7 +5,7 @@ import { payloadText } from '../../steps/payload.ts';
 import { type Call, decidingCall, fateAt, NEVER } from './calls.ts';
 import type { Connection } from './connections.ts';
 import type { CauseEvent, Defects, Diagnosis, EventDetail, Obstacle, Stage } from './diagnosis.ts';
-import { faultsBehind, faultsOfCrash } from './fault-labels.ts';
+import { endsConnections, faultsBehind, faultsOfCrash } from './fault-labels.ts';
 import { callQuote, operationLabel, positionIn, replyLabel, resultLabel } from './labels.ts';
 import type { Crash, Recording, Request } from './recording.ts';
 
@@ -40,7 +40,7 @@ export function eventAt(run: Recording, node: string, at: number, detail: EventD
   return { ...detail, node, action: at, at, atMs: run.msAt(at) };
 }
 
-interface CallOptions {
+export interface CallOptions {
   /** The event has the call's fate at this moment. */
   readonly asOf?: number;
   readonly count?: number;
@@ -110,8 +110,11 @@ function hindrance(
       obstacle: { peerCrash: crash.how, ...(ending === 'refused' && { ending }) },
       faults: faultsOfCrash(run, crash),
     };
-  const [fault] = faultsBehind(run, node, peer, from, end);
+  const behind = faultsBehind(run, node, peer, from, end);
   const isBroken = ended < until && ending !== 'abandoned';
+  // The event cites only the end of a broken connection, so a fault that delayed the call is a further one.
+  const isCut = isBroken && ending !== 'timed-out';
+  const fault = behind.find(({ index }) => isCut && endsConnections(run.faults[index]!)) ?? behind[0];
   const obstacle = { ending: ended < until ? ending : undefined, fault: isBroken ? undefined : fault };
   return { obstacle, faults: fault === undefined ? [] : [fault.index] };
 }

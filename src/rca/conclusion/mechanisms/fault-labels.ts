@@ -57,6 +57,12 @@ export function faultsBehind(
   });
 }
 
+export function endsConnections(fault: FaultRecord): boolean {
+  if (!isStepFault(fault)) return isFaultOfKind(fault, 'reset');
+  const { variant = 'reset' } = faultTraits(fault);
+  return variant === 'reset' || variant === 'close' || variant === 'cut';
+}
+
 /** Such as `the pause of db at 1.000 s`. */
 export function datedLabel(run: Recording, index: number): FaultLabel {
   const fault = run.faults[index]!;

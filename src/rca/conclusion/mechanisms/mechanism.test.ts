@@ -565,6 +565,44 @@ describe('a write that is sent again and again', () => {
     expect(after(120)).toMatch(/^A write was made 120 times.*was executed 117 more times\.$/s);
   });
 
+  it.each([1, 2])('belongs to its own operation if the context of a read resends it %i times', (times) => {
+    const text = explained(
+      'read-too-high',
+      (run) => {
+        const add = resend(run.request('add', 7), 1);
+        run.outsideWitness(() => resend(run.request('read'), times).end('info'));
+        add.end();
+      },
+      fromCache,
+    );
+    expect(text).toMatch(/^A write was made .* for add 7/);
+    expect(text).not.toContain('for the read');
+  });
+
+  it.each([
+    ['hold-step', 'reset-step'],
+    ['reset-step', 'hold-step'],
+  ])('has the delay as its further fault after %s and %s', (...names) => {
+    const run = new ScriptedRun();
+    const add = resend(run.request('add', 7), 1);
+    const evidence = { firstHit: { node: 'api', step: 'INCRBY c', atMs: run.timeNs / 1e6 } };
+    for (const f of names)
+      run.faults.push({
+        nemesis: 'step',
+        f,
+        nodes: ['api'],
+        atMs: 0,
+        untilMs: null,
+        effectCount: 1,
+        evidence,
+      });
+    add.call('redis', 'INCRBY c 7', '14').end();
+    fromCache(run);
+    const text = run.explain('read-too-high', undefined, true);
+    expect(text).toMatch(/the connection was reset.*also needs the delay/s);
+    expect(text).not.toContain('the connection reset');
+  });
+
   it('is not counted if it was lost on its way, or came after the read', () => {
     const run = new ScriptedRun();
     const add = resend(run.request('add', 7), 2).loseRequest('redis', 'INCRBY c 7');

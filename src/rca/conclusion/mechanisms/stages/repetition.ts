@@ -1,9 +1,17 @@
 /** A stage that the data passed twice, and what happened between the two times. */
 import { appliedAt, type Call, decidingCall, isSameData, isSameStatement, isUnsuccessful } from '../calls.ts';
-import type { Diagnosis } from '../diagnosis.ts';
-import { callEvent, crashEvent, diagnosis, eventAt, type Optional, overlapEvent } from '../events.ts';
+import type { CauseEvent, Diagnosis } from '../diagnosis.ts';
+import {
+  type CallOptions,
+  callEvent,
+  crashEvent,
+  diagnosis,
+  eventAt,
+  type Optional,
+  overlapEvent,
+} from '../events.ts';
 import { basisOf, type Journey } from '../journey.ts';
-import { callQuote } from '../labels.ts';
+import { callQuote, operationLabel } from '../labels.ts';
 import { keyRemoval } from '../removals.ts';
 import { hasTaken, isObserved, mentions } from '../suspects.ts';
 
@@ -32,7 +40,10 @@ export function repeated(journey: Journey): Diagnosis | undefined {
   const pair = retry ?? (symptom === 'extra' ? effects[0] : undefined);
   if (pair === undefined) return symptom === 'extra' ? takenTwice(journey, []) : undefined;
   const [first, second] = pair;
-  const both = [callEvent(run, second), callEvent(run, first, retry && { asOf: second.sent })];
+  const both = [
+    executionEvent(journey, pair, second),
+    executionEvent(journey, pair, first, retry && { asOf: second.sent }),
+  ];
   const disturbances = between(journey, pair).filter(Boolean);
   if (retry !== undefined || disturbances.length > 0)
     return repeatedWrite(journey, pair, [...disturbances, ...both]);
@@ -69,10 +80,20 @@ export function repeated(journey: Journey): Diagnosis | undefined {
 
 function repeatedWrite(journey: Journey, pair: Pair, events: readonly Optional[]): Diagnosis {
   const further = furtherExecutions(journey, pair);
-  const cited = further.slice(0, FURTHER_CITED_MAX).map((call) => callEvent(journey.run, call));
+  const cited = further.slice(0, FURTHER_CITED_MAX).map((call) => executionEvent(journey, pair, call));
   const found = diagnosis(['applied', 'repeated'], journey.request, [...events, ...cited]);
   const executions = { count: pair.length + further.length, uncitedCount: further.length - cited.length };
   return further.length === 0 ? found : { ...found, executions };
+}
+
+/** A client library resends a write in the context of whichever request made it reconnect. */
+function executionEvent(journey: Journey, pair: Pair, call: Call, options?: CallOptions): CauseEvent {
+  const { run, request, attempts } = journey;
+  const event = callEvent(run, call, options);
+  const isResent = pair[0].node === pair[1].node && isIdentical(pair) && isRetry(journey, pair);
+  if (!isResent || event.operation === undefined || attempts.includes(run.requestOf(call)!)) return event;
+  const owner = attempts.find((each) => each === run.requestOf(pair[0])) ?? request;
+  return { ...event, operation: owner.node === call.node ? operationLabel(owner) : undefined };
 }
 
 /** An execution after the observer's query is not part of the wrong result. */
