@@ -27,7 +27,7 @@ export interface ShrinkInput extends ShrinkerInput {
 export interface Shrunk {
   readonly reproduction: Reproduction;
   readonly trial: Trial;
-  /** Removing any one fault or operation makes it pass; false if the time ran out first. */
+  /** Removing any one fault or operation ends this type of failure; false if the time ran out first. */
   readonly isMinimal: boolean;
 }
 

@@ -46,7 +46,7 @@ export function summaryLine(shrinking: Shrinking): string {
   const { original, smallest, pairs, isMinimal, cutoff } = shrinking;
   const reason = cutoff === null ? UNFINISHED : CUTOFF_TEXTS[cutoff];
   const proof = isMinimal
-    ? 'removing any one fault or operation makes it pass'
+    ? 'removing any one fault or operation ends this type of failure'
     : `${reason}, so it may not be minimal`;
   const { type } = original.failure;
   const instead = isSameFailure(original.failure, smallest.failure)

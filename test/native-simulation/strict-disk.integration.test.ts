@@ -83,7 +83,7 @@ describe(title, options, () => {
       'syncs.mjs',
       /needs? the strict disk model.* 0\/20 reruns fail/,
     ],
-    ['does not if the data was not synced', 'never-syncs.mjs', /^Shrunk to 1 fault.* makes it pass\.$/m],
+    ['does not if the data was not synced', 'never-syncs.mjs', /^Shrunk to 1 fault.* of failure\.$/m],
   ];
   it.each(sample(cases, 1))('%s', async (_, file, expected) => expect(await shrunk(file)).toMatch(expected));
 });
