@@ -286,6 +286,20 @@ it('says what it means that the server applies an update with an old version', a
   expect((await learnedFrom({ given })).notes).toContain('sends {version} where the server expects it');
 });
 
+it('sends whole records if a stale cache hides what a partial update erases', async () => {
+  const cache = new Map();
+  const intercept = (request, pass) => {
+    const { pathname } = request.url;
+    if (request.method === 'DELETE') cache.delete(pathname);
+    if (!isRead(request)) return undefined;
+    if (!cache.has(pathname)) cache.set(pathname, pass(request));
+    return cache.get(pathname);
+  };
+  const { facts, notes } = await learnedFrom({ style: { update: 'put' }, intercept });
+  expect(notes).toContain('no read showed it');
+  expect(facts.update.json).toBe('{record}');
+});
+
 describe("the user's records stay as they are", () => {
   it.each([0, -5000])('if one has an integer that differs from a mark by %i', async (difference) => {
     const api = new MockApi();

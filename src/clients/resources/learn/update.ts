@@ -36,7 +36,7 @@ export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
   );
   const [best] = usable.toSorted((a, b) => changedFields(b).length - changedFields(a).length);
   const isSeen = best !== undefined && changedFields(best).length > 0;
-  const chosen = isSeen ? best : usable.find((trial) => fieldsWith(trial, 'unseen').length > 0);
+  const chosen = isSeen ? best : unseenUpdate(usable);
   if (chosen === undefined) return learnNoUpdate(lab, trials);
   const mutable = isSeen ? changedFields(chosen) : fieldsWith(chosen, 'unseen');
   if (!isSeen)
@@ -51,6 +51,23 @@ export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
   if (lab.given.immutable !== undefined)
     lab.note(`an update did not change ${unexpected}; check "immutable"`);
   else lab.note(`updates leave out ${unexpected}, because a change was rejected, ignored or moved the id`);
+}
+
+/**
+ * No read has shown that a partial update retains the other fields, and HTTP promises that only for PATCH.
+ * The whole record is correct either way.
+ */
+function unseenUpdate(trials: readonly Trial[]): Trial | undefined {
+  const unseen = trials.filter((trial) => fieldsWith(trial, 'unseen').length > 0);
+  return (
+    unseen.find(
+      ({ steps }) => !isPartial(steps) || steps.some(({ request }) => request?.startsWith('PATCH')),
+    ) ?? unseen[0]
+  );
+}
+
+function isPartial(steps: readonly Step[]): boolean {
+  return placeholdersIn(steps).some(({ name }) => /^changes\b/.test(name));
 }
 
 function learnNoUpdate(lab: Lab, trials: readonly Trial[]): void {
@@ -86,8 +103,7 @@ export function marksToSend(
   specimen: Specimen,
   changes: WrittenFields,
 ): WrittenFields {
-  const isPartial = placeholdersIn(steps).some(({ name }) => /^changes\b/.test(name));
-  return isPartial ? changes : { ...specimen.fields, ...changes };
+  return isPartial(steps) ? changes : { ...specimen.fields, ...changes };
 }
 
 export function newMutableMarks(lab: Lab): WrittenFields {
