@@ -44,7 +44,7 @@ export interface Recording {
 
 export interface RecordingRequest
   extends Recording,
-    Pick<RunRequest, 'planUse' | 'endsAtFailure' | 'onCluster'> {
+    Pick<RunRequest, 'planUse' | 'endsAtFailure' | 'onCluster' | 'onBegin'> {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
@@ -153,7 +153,10 @@ async function record(
       writer.file(FILES.scenario, storedText('scenario', complete));
       writer.file(FILES.resources, await resourcesYaml(complete.resources!));
     },
-    onBegin: (progress) => tracker.begin(progress),
+    onBegin(progress) {
+      tracker.begin(progress);
+      given.onBegin?.(progress);
+    },
   }).finally(() => recorder.stop());
   const wallMs = performance.now() - startMs;
   const isExtended = outcome.scenario.recoveryS > given.scenario.recoveryS;

@@ -1,6 +1,8 @@
 /** Runs a real seed within the budget of its soak: it fits the time limit, and stops a seed that overruns. */
 import type { Scenario } from '../../core/scenario.ts';
+import { NS_PER_S } from '../../core/time.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
+import type { Progress } from '../../run.ts';
 import type { Context } from '../context.ts';
 import { type RecordedSeed, type RecordingRequest, recordedRun } from '../recorded-run.ts';
 import type { SeedSpec } from './seed.ts';
@@ -19,7 +21,16 @@ export interface BudgetedRun extends RecordedSeed {
   readonly isDropped?: true;
 }
 
-/** A run whose recovery is being extended has failed so far, and continues until its verdict is known. */
+/** The run waits for one operation, such as a final read for lost work, beyond the recovery period. */
+function isStalled(progress: Progress | undefined, { recoveryS }: Scenario): boolean {
+  const sinceNs = progress?.pending?.()?.timeNs;
+  return sinceNs !== undefined && progress!.nowNs() - sinceNs > recoveryS * NS_PER_S;
+}
+
+/**
+ * A run that is stalled, or whose recovery is being extended, may be failing. It continues until its verdict
+ * is known.
+ */
 export async function budgetedRun(
   request: RecordingRequest,
   timer: SeedTimer | undefined,
@@ -30,7 +41,13 @@ export async function budgetedRun(
   const startMs = context.clock.nowMs();
   const cutOff = timer.cutOff(scenario);
   const stopped = new AbortController();
-  const stop = (): void => stopped.abort();
+  let progress: Progress | undefined;
+  const onBegin = (begun: Progress): void => {
+    progress = begun;
+  };
+  const stop = (): void => {
+    if (!isStalled(progress, scenario)) stopped.abort();
+  };
   const spare = (): void => cutOff?.removeEventListener('abort', stop);
   cutOff?.addEventListener('abort', stop);
   const signal = AbortSignal.any([context.signal, stopped.signal]);
@@ -42,7 +59,9 @@ export async function budgetedRun(
   const onCluster = (): void => {
     setUpMs = context.clock.nowMs() - startMs;
   };
-  const run = await recordedRun({ ...request, onCluster, onExtend }, { ...context, signal }).finally(spare);
+  const run = await recordedRun({ ...request, onCluster, onBegin, onExtend }, { ...context, signal }).finally(
+    spare,
+  );
   const wallMs = context.clock.nowMs() - startMs;
   if (!run.result.evidence?.interrupted) timer.add(scenario, wallMs, setUpMs);
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
