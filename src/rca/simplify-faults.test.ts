@@ -26,3 +26,15 @@ it('a fault is tried without the nodes that are on none of its links', () => {
   expect(simpler(['n1', 'n2'])).toEqual([{ nodes: ['n2'], links }]);
   expect(simpler(['n2'])).toEqual([]);
 });
+
+it('a step fault is tried in place of the one before it', () => {
+  const pairs = ['hold', 'reset'].map((begin) => ({ begin, end: 'stop', kind: 'step' }));
+  const ops = ['hold', 'add', 'reset', 'stop'].map((f, timeNs) => ({
+    thread: f === 'add' ? 0 : -1,
+    timeNs,
+    f,
+    value: {},
+  }));
+  const plans = [...simplerFaults({ plan: { ops } }, pairs)].map(({ plan }) => plan.ops);
+  expect(plans).toEqual([[{ ...ops[2], timeNs: 0 }, ops[1], ops[3]]]);
+});

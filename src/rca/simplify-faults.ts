@@ -1,9 +1,9 @@
-/** Candidates in which one fault hits fewer nodes, cuts fewer links, or is weaker. */
+/** Candidates in which one fault hits fewer nodes, cuts fewer links, is weaker, or replaces another. */
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { numbersAt } from '../core/simplifier.ts';
-import { isFault } from './planned-faults.ts';
+import { isFault, plannedTraits, withoutFaults } from './planned-faults.ts';
 
 export function* simplerFaults(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
   const { ops } = best.plan;
@@ -12,6 +12,20 @@ export function* simplerFaults(best: Reproduction, pairs: readonly FaultPair[]):
     for (const value of simpler(op.value)) {
       yield { ...best, plan: { ...best.plan, ops: ops.with(index, { ...op, value } satisfies PlanOp) } };
     }
+  }
+  yield* armedSooner(best, pairs);
+}
+
+/**
+ * A step fault may only keep a request in flight until the next fault is armed, and would then look like a
+ * condition of the bug. In each candidate, that next fault takes its place.
+ */
+function* armedSooner(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
+  const { ops } = best.plan;
+  const steps = ops.filter((op) => isFault(op, pairs) && plannedTraits(op, pairs).kind === 'step');
+  for (const [i, next] of steps.slice(1).entries()) {
+    const moved = ops.map((op) => (op === steps[i] ? { ...next, timeNs: op.timeNs } : op));
+    yield { ...best, plan: { ...best.plan, ops: withoutFaults(moved, new Set([next]), pairs) } };
   }
 }
 
