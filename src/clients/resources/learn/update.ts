@@ -40,7 +40,10 @@ export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
   if (chosen === undefined) return learnNoUpdate(lab, trials);
   const mutable = isSeen ? changedFields(chosen) : fieldsWith(chosen, 'unseen');
   if (!isSeen)
-    lab.note('an update was acknowledged, but no read showed it; if the request is wrong, correct "update"');
+    lab.note(
+      'when the requests were learned, an update was acknowledged, but no read showed it; ' +
+        'if the request is wrong, correct "update"',
+    );
   if (fieldsWith(chosen, 'erased').length > 0)
     lab.note('an update changed fields that it did not name; if it replaces the record, send {record}');
   lab.learn({ update: described(chosen.steps) });
