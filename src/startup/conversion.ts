@@ -4,7 +4,7 @@
  * change:
  *
  *                                      (function ($meta, $import, $0) {"use strict"; const { a } = $0;
- *     import { a } from './a.js';
+ *     import { a } from 'library';
  *     export const b = a + 1;                 const b = a + 1;
  *                                      return { b }})
  *
