@@ -42,11 +42,11 @@ export async function explainingWarmUpMs(
   const witnesses = new Set(anomalies.flatMap(({ ops }) => ops));
   const affected = start.requests.filter((each) => hasFailed(each) || witnesses.has(each.index));
   const precedesFaults = affected.filter(({ index }) => witnesses.has(index)).length === witnesses.size;
-  if (!precedesFaults || openingTrouble(start.requests).count === 0) return undefined;
+  if (!precedesFaults || openingFailures(start.requests).count === 0) return undefined;
 
   // The short control spares most true failures the cost of the long one.
   const brief = await runControl(controlScenario(scenario, SETTLED_S));
-  if (openingTrouble(clientRequests(brief.history)).count === 0) return undefined;
+  if (openingFailures(clientRequests(brief.history)).count === 0) return undefined;
   const control = await runControl(controlScenario(scenario, CONTROL_S));
   const isWhole = !control.evidence.interrupted && control.evidence.incomplete === undefined;
   if (!isWhole || !anomaliesOf(control.results).every(isUnserved)) return undefined;
@@ -89,27 +89,27 @@ function hasFailed({ response }: ClientRequest): boolean {
 }
 
 /** The series of failed or slow requests with which a load begins. */
-function openingTrouble(requests: readonly ClientRequest[]): {
+function openingFailures(requests: readonly ClientRequest[]): {
   count: number;
   fromNs: number;
   untilNs: number;
 } {
-  const trouble = { count: 0, fromNs: Infinity, untilNs: requests[0]?.invokedNs ?? 0 };
+  const series = { count: 0, fromNs: Infinity, untilNs: requests[0]?.invokedNs ?? 0 };
   for (const request of requests) {
     const { invokedNs, completedNs } = request;
-    if (invokedNs > trouble.untilNs + SETTLED_S * NS_PER_S) break;
+    if (invokedNs > series.untilNs + SETTLED_S * NS_PER_S) break;
     if (!hasFailed(request) && completedNs - invokedNs < PROMPT_NS) continue;
-    trouble.count++;
-    trouble.fromNs = Math.min(trouble.fromNs, invokedNs);
-    trouble.untilNs = Math.max(trouble.untilNs, completedNs);
+    series.count++;
+    series.fromNs = Math.min(series.fromNs, invokedNs);
+    series.untilNs = Math.max(series.untilNs, completedNs);
   }
-  return trouble;
+  return series;
 }
 
 /** Counts from the first request. Stray errors are no warm-up, and neither is an outage that returns. */
 function observedWarmUpNs(history: History): number | undefined {
   const requests = clientRequests(history);
-  const { count, fromNs, untilNs } = openingTrouble(requests);
+  const { count, fromNs, untilNs } = openingFailures(requests);
   if (count < REQUESTS_MIN || untilNs - fromNs < PROMPT_NS) return undefined;
   const later = requests.filter(({ invokedNs }) => invokedNs > untilNs);
   const warmUpNs = untilNs - requests[0]!.invokedNs;

@@ -1,4 +1,5 @@
 /** Makes of a real run's traffic, history, logs and outages the actions that a simulated run records. */
+
 import { faultTraits, isFaultOfKind } from '../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { hitsOf } from '../../core/faults/protocol-step.ts';
@@ -7,6 +8,7 @@ import type { NodeHappening } from '../../core/node-event.ts';
 import type { NodeOutage } from '../../core/outage.ts';
 import type { ActionDetail, ProgramAction } from '../../core/program-action.ts';
 import type { RecordedTraffic, TrafficAction } from '../../core/traffic.ts';
+import { endsConnections } from '../conclusion/mechanisms/fault-labels.ts';
 import type { RecordedRun } from '../conclusion/mechanisms/recording.ts';
 import { messagesOf } from '../steps/messages.ts';
 import { attribute } from './attribution.ts';
@@ -90,7 +92,7 @@ function lifecycleActions(
 /** Whether a step fault was ending a connection at that time, which says nothing about the process. */
 function isInjectedClose(closedMs: number, faults: readonly FaultRecord[]): boolean {
   return faults
-    .filter((fault) => ['reset', 'close', 'cut'].includes(faultTraits(fault).variant ?? ''))
+    .filter(endsConnections)
     .flatMap(hitsOf)
     .some(({ atMs, confirmedMs = atMs }) => atMs <= closedMs && closedMs <= confirmedMs);
 }

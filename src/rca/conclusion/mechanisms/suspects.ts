@@ -40,7 +40,7 @@ export function lastObserver(run: Recording, { ops }: Anomaly): Request | undefi
 }
 
 /**
- * A witness may go on after the wrong result, to show that nothing was lost. Its checker then names a
+ * A witness may continue after the wrong result, to show that nothing was lost. Its checker then names a
  * culprit.
  */
 export function failingObserver(run: Recording, anomaly: Anomaly): Request | undefined {
