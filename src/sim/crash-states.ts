@@ -1,7 +1,14 @@
 /**
  * The states in which a power failure can leave one file. Its size is one that it has had, or a sector
  * boundary within an append. Each sector is as it was at some moment since it last reached the disk.
- * docs/reference/disk-model.md states the rules and their sources.
+ * docs/reference/disk-model.md states the rules. Their sources in Linux are:
+ *
+ * - `Documentation/admin-guide/ext4.rst`, for `data=ordered`, `auto_da_alloc` and the commit interval.
+ * - `fs/sync.c` and `ext4_sync_file`, for what a sync makes durable; `generic_write_sync` for `O_DSYNC`.
+ * - `fs/ext4/namei.c`, for `O_TMPFILE`, and for the renames that call `ext4_alloc_da_blocks`.
+ *
+ * Atomic sectors are an assumption about the device. The states with zeros, and the sizes after `fallocate`
+ * or a synchronous overwrite, were observed on a real image by test/conformance/disk.
  */
 import { SECTOR_BYTES } from '../core/faults/sector-faults.ts';
 import type { Random } from '../core/random.ts';
