@@ -8,15 +8,14 @@ import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
 import { terminalText } from '../core/escaping/terminal-text.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
-import { egressWarnings } from '../core/verdict/egress.ts';
 import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
-import { checkerWarnings } from '../core/verdict/warnings.ts';
 import { quietContext } from '../engine/context.ts';
 import { readShrunk } from '../engine/fix/known-failure.ts';
 import { verdictOfCheck } from '../engine/fix/search.ts';
 import { checkFix as checkKnown } from '../engine/fix-check.ts';
+import { commonWarnings } from '../engine/run-warnings.ts';
 import { type SoakRequest, soak as soakSeeds } from '../engine/soak.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
@@ -121,12 +120,7 @@ export async function checkFix(
     valid,
     reasons,
     causes,
-    warnings: [
-      ...egressWarnings(outcome.evidence.egress),
-      ...(outcome.scenario.learning?.notes ?? []),
-      ...checkerWarnings(valid, outcome.results),
-      ...recoveryWarnings(outcome),
-    ],
+    warnings: [...commonWarnings(valid, outcome), ...recoveryWarnings(outcome)],
     anomalies: anomaliesOf(outcome.results),
     counts: outcome.counts,
     scenario: outcome.scenario,

@@ -21,16 +21,22 @@ type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings' | keyof Recove
   readonly faultCoverage?: FaultCoverage;
 };
 
-export function warningsOfRun(
-  valid: Verdict,
-  run: Omit<RunRecord, 'evidence'> & Partial<RunRecord>,
-): string[] {
-  const { scenario, history, faults, results } = run;
-  const ofCheckers = [
+type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
+
+/** The warnings that every run gets, whether it is a single run, a seed or the check of a fix. */
+export function commonWarnings(valid: Verdict, run: WarnedRun): string[] {
+  return [
     ...egressWarnings(run.evidence?.egress),
     ...undecodedLinkWarnings(valid, run),
-    ...(scenario.learning?.notes ?? []),
-    ...checkerWarnings(valid, results),
+    ...(run.scenario.learning?.notes ?? []),
+    ...checkerWarnings(valid, run.results),
+  ];
+}
+
+export function warningsOfRun(valid: Verdict, run: WarnedRun): string[] {
+  const { scenario, history, faults, results } = run;
+  const ofCheckers = [
+    ...commonWarnings(valid, run),
     ...singleRunWarnings(valid, results),
     ...(valid === false ? [] : recoveryWarnings(run)),
   ];

@@ -14,9 +14,7 @@ import {
   withWholeRecovery,
 } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
-import { egressWarnings } from '../../core/verdict/egress.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
-import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
@@ -33,10 +31,10 @@ import { writeCoverageOf } from '../coverage/write-coverage.ts';
 import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
+import { commonWarnings } from '../run-warnings.ts';
 import { scheduleWarnings } from '../schedule-warnings.ts';
 import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
-import { undecodedLinkWarnings } from '../undecoded-links.ts';
 import type { SeedMonitor } from './seed-monitor.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
@@ -308,10 +306,7 @@ export function seedResultOf(
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const { egress } = outcome.evidence;
   const warnings = [
-    ...egressWarnings(egress),
-    ...undecodedLinkWarnings(valid, outcome),
-    ...(outcome.scenario.learning?.notes ?? []),
-    ...checkerWarnings(valid, results),
+    ...commonWarnings(valid, outcome),
     ...(warnsOfSchedule ? scheduleWarnings(valid, outcome) : []),
   ];
   const probes = probesOf(outcome);
