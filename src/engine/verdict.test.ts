@@ -76,6 +76,17 @@ it('a soak needs only one seed with the situation that a checker looks at', () =
   expect(reasonsOf([untested, seed(['restart'])])).toEqual(['no request met a signal']);
 });
 
+it('a seed with neither test commands nor anything to probe does not count beside a valid workload', () => {
+  const seedOf = (workload) => ({ ...seed([]), scenario: { nemeses: [], workload } });
+  const causes = [{ code: 'untested', message: 'nothing was tested' }];
+  const untested = { ...seedOf('test-commands'), valid: 'unknown', causes };
+  const probed = { ...untested, probes: { ok: 9, fail: 0, info: 0 } };
+  const soakOf = (results) => verdictOf({ results, campaign: results, planned: null }).valid;
+  expect(soakOf([probed, seedOf('set')])).toBe(true);
+  expect(soakOf([probed, probed])).toBe('unknown');
+  expect(soakOf([untested, seedOf('set')])).toBe('unknown');
+});
+
 it('incomplete work is unknown', () => {
   expect(reasonsOf([seed(['kill'])], 3)).toEqual(['1 of 3 seeds finished']);
   expect(reasonsOf([], null)).toEqual(['0 of 1 seed finished']);

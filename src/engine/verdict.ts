@@ -154,6 +154,8 @@ function isOnlyIdle(seed: CheckedSeed): boolean {
 function isUnlucky(seed: CheckedSeed, { results, campaign }: SeedSet): boolean {
   const needsOneValid = isOnlyUntested(seed) || isVoidBurst(seed);
   if (campaign === undefined || (seed.isOnlyRejected !== true && !needsOneValid)) return false;
+  // A soak of all workloads looks for test commands in every project, and probes a project that has none.
+  if (seed.probes !== undefined && isOnlyUntested(seed)) return results.some(({ valid }) => valid === true);
   const peers = results.filter((each) => each.scenario.workload === seed.scenario.workload);
   if (needsOneValid) return peers.some(({ valid }) => valid === true);
   return 2 * peers.filter(({ valid }) => valid === true).length > peers.length;
