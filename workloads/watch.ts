@@ -26,6 +26,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { CONVERGENCE_S, convergenceS } from './shared/final-rounds.ts';
 import { nextUpdate, STATE_SHAPE, UPDATE_CONTRACTS, type Updates } from './shared/revisions.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
@@ -40,9 +41,6 @@ const RETAINED_MAX = 60;
 /** How far in the future a new watch may start. */
 const AHEAD_MAX = 3;
 
-/** The time allowed for the system to respond again after a fault, and then for watches to catch up. */
-const RECOVERY_S = 10;
-const CONVERGENCE_S = 5;
 /** The delay of the final watches after a failure or an empty result. */
 const RETRY_GAP_NS = 5e8;
 
@@ -169,11 +167,6 @@ function revisionOf(state: unknown): number {
 
 function keyCountOf({ keyCount }: WorkloadOptions): number {
   return keyCount > 0 ? keyCount : KEYS;
-}
-
-/** How long watches may take to catch up after updates and faults. */
-function convergenceS({ recoveryS = RECOVERY_S }: WorkloadOptions): number {
-  return recoveryS + CONVERGENCE_S;
 }
 
 const watch: Workload = {

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readHistoryFile } from './history-file.ts';
+import { readTornHistoryFile } from './history-file.ts';
 
 let dir: string;
 beforeAll(() => {
@@ -22,12 +22,12 @@ function fileOf(text: string): string {
 }
 
 function read(...lines: string[]) {
-  return readHistoryFile(fileOf(lines.join('\n')));
+  return readTornHistoryFile(fileOf(lines.join('\n'))).history;
 }
 
-describe('readHistoryFile', () => {
+describe('readTornHistoryFile', () => {
   it('reads any line endings, and ignores unknown fields', () => {
-    const history = readHistoryFile(fileOf(`${INVOKE}\r\n\n{"host":"n1",${OK.slice(1)}\r\n`));
+    const { history } = readTornHistoryFile(fileOf(`${INVOKE}\r\n\n{"host":"n1",${OK.slice(1)}\r\n`));
     expect([...history]).toEqual([
       { index: 0, type: 'invoke', process: 0, f: 'read', value: null, timeNs: 5 },
       { index: 1, type: 'ok', process: 0, f: 'read', value: 1, timeNs: 6 },
@@ -50,6 +50,11 @@ describe('readHistoryFile', () => {
     const value = 'ä'.repeat(300_001);
     const long = `{"type":"ok","process":0,"f":"read","value":${JSON.stringify(value)},"time":6}`;
     expect(read(INVOKE, long).valueAt(1)).toBe(value);
+  });
+
+  it('drops a last line that was cut off before its line ending', () => {
+    const { history, truncated } = readTornHistoryFile(fileOf(`${INVOKE}\n${OK.slice(0, -3)}`));
+    expect([history.length, truncated]).toEqual([1, true]);
   });
 
   const refused: readonly [what: string, lines: string[], line: number, reason: RegExp][] = [
@@ -86,8 +91,8 @@ describe('readHistoryFile', () => {
   ];
 
   it.each(refused)('refuses %s, with line and reason', (_, lines, line, reason) => {
-    const path = fileOf(lines.join('\n'));
-    expect(() => readHistoryFile(path)).toThrow(
+    const path = fileOf(`${lines.join('\n')}\n`);
+    expect(() => readTornHistoryFile(path)).toThrow(
       expect.objectContaining({
         code: 'malformed-history',
         message: expect.stringMatching(new RegExp(`^${path}, line ${line}: .*(${reason.source})`)),
@@ -97,9 +102,9 @@ describe('readHistoryFile', () => {
 
   it('reports a missing file or a directory', () => {
     const missing = join(dir, 'nowhere.jsonl');
-    expect(() => readHistoryFile(missing)).toThrow(
+    expect(() => readTornHistoryFile(missing)).toThrow(
       expect.objectContaining({ code: 'no-such-file', message: `there is no history file ${missing}` }),
     );
-    expect(() => readHistoryFile(dir)).toThrow(/is a directory/);
+    expect(() => readTornHistoryFile(dir)).toThrow(/is a directory/);
   });
 });

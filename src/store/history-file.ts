@@ -22,23 +22,15 @@ export interface HistoryFile {
 /**
  * Reads a history file. Each line has `type`, `process`, `f` and `time` (nanoseconds), and may have `index`,
  * `key`, `value` and `error`. Throws `BadInputError` with code `malformed-history` or `no-such-file`.
+ * A torn last line is dropped.
  */
-export function readHistoryFile(path: string): History {
-  return read(path, { tornTail: 'rejected' }).history;
-}
-
-/** Like `readHistoryFile`, but drops a torn last line. */
 export function readTornHistoryFile(path: string): HistoryFile {
-  return read(path, { tornTail: 'dropped' });
-}
-
-function read(path: string, { tornTail }: { tornTail: 'rejected' | 'dropped' }): HistoryFile {
   const builder = new HistoryBuilder();
   const window = new TextWindow(fileChunks(path));
   try {
     readOpLines(window, (op) => builder.add(op));
   } catch (thrown) {
-    const isTorn = tornTail === 'dropped' && thrown instanceof NotJsonError && window.isUnended;
+    const isTorn = thrown instanceof NotJsonError && window.isUnended;
     if (!isTorn) throw inputError(thrown, { path, line: window.line });
     return { history: builder.history, truncated: true };
   } finally {

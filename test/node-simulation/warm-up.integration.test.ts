@@ -15,15 +15,15 @@ clients:
     check: false
     http: { add: 'PUT /{key}/{value}', read: 'GET /{key}' }`;
 
-/** `trouble` may end the handler. `isJammed` stays true once 20 requests have been in flight together. */
-const serverWith = (trouble) => `
+/** `prelude` may end the handler. `isJammed` stays true once 20 requests have been in flight together. */
+const serverWith = (prelude) => `
 const [sets, startMs] = [{}, Date.now()];
 let [firstWriteMs, inFlight, isJammed] = [Infinity, 0, false];
 require('http').createServer(({ url }, response) => {
   const [, key, value] = url.split('/');
   const [upS, writtenS] = [startMs, firstWriteMs].map((ms) => (Date.now() - ms) / 1000);
   const reject = (status) => response.writeHead(status).end();
-  ${trouble};
+  ${prelude};
   const set = (sets[key] ??= new Set());
   if (value) set.add(Number(value));
   if (value) firstWriteMs = Math.min(firstWriteMs, Date.now());
@@ -31,8 +31,8 @@ require('http').createServer(({ url }, response) => {
   setTimeout(() => (inFlight--, response.end(JSON.stringify([...set]))), 20);
 }).listen(8080);`;
 
-async function firstSeeds(trouble, count) {
-  const user = new InProcessUser({ 'target.yaml': TARGET, 'api.cjs': serverWith(trouble) });
+async function firstSeeds(prelude, count) {
+  const user = new InProcessUser({ 'target.yaml': TARGET, 'api.cjs': serverWith(prelude) });
   const [target, catalog] = [path.join(user.dir, 'target.yaml'), new Catalog()];
   const search = new Search({ target, on: 'sim' }, (await catalog.target(target)).plugin, 0);
   const results = [];
@@ -50,8 +50,8 @@ const EXCUSED = { valid: 'unknown', anomalies: [], warnings: [expect.stringConta
 it.each([
   ['errors', 'if (upS < 15) return reject(503)'],
   ['silence', 'if (upS < 15) return'],
-])('repeats the burst after a warm-up with %s', async (_, trouble) => {
-  const bursts = await firstSeeds(trouble, 2);
+])('repeats the burst after a warm-up with %s', async (_, prelude) => {
+  const bursts = await firstSeeds(prelude, 2);
   expect(bursts).toMatchObject([EXCUSED, { valid: true, scenario: { nemeses: [] } }]);
   expect(isVoidBurst(bursts[0])).toBe(true);
 });
@@ -66,8 +66,8 @@ it.each([
   ['writes that stop for good', 'if (value && writtenS >= 0) return'],
   ['an outage that returns', 'if (upS % 40 < 15) return reject(503)'],
   ['a deadlock beside a short warm-up', 'if (isJammed) return; if (upS > 0.5 && upS < 3) return reject(503)'],
-])('reports %s', async (_, trouble) => {
-  const [burst] = await firstSeeds(trouble, 1);
+])('reports %s', async (_, prelude) => {
+  const [burst] = await firstSeeds(prelude, 1);
   expect([burst.valid, burst.anomalies[0]?.symptom]).toEqual([false, 'outage']);
 });
 

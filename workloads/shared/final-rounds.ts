@@ -16,7 +16,7 @@ import {
 
 /** The time allowed for the system to respond again after a fault, and then for replicas to converge. */
 const RECOVERY_S = 10;
-const CONVERGENCE_S = 5;
+export const CONVERGENCE_S = 5;
 const ROUND_S = 2;
 
 /** How long replicas may take to converge after updates and faults. */
