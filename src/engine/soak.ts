@@ -44,6 +44,7 @@ import { isTimeLimitOpen } from './seeds/shorter-run.ts';
 import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
 import { TimeBudget } from './time-budget.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
+import { droppedLinkWarnings } from './undecoded-links.ts';
 import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { neverStarts, verdictOf } from './verdict.ts';
 
@@ -92,6 +93,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const possible = drawsFaults ? await possibleNemeses(input, isGuided, catalog) : [];
   const coverage = new CoverageTotals(possible.map(({ name }) => name).sort());
   const runs = new Map<number, RecordedRun>();
+  const dropped: RecordedRun['result'][] = [];
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
@@ -154,6 +156,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
           return false;
         }
         if ('isDropped' in outcome) {
+          if (outcome.run !== undefined) dropped.push(outcome.run.result);
           observer.note(
             `faultline: seed ${outcome.result.seed} did not end within the budget, and does not count`,
           );
@@ -198,6 +201,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     isAbandoned,
     ...(open === 'sampled' && { campaign: results, drawsFaults }),
   });
+  const counted = [...runs.values()].map(({ result }) => result);
   const localBurst = verdict.valid === true && (await localBurstCommand(input, threaded, catalog));
   return {
     ...verdict,
@@ -212,6 +216,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     totals: totalsOf(results),
     coverage: coverage.summary,
     ...(searched && { search: searched }),
+    ...(dropped.length > 0 && { droppedWarnings: droppedLinkWarnings(dropped, counted) }),
     drawsFaults,
     wallMs: Math.round(performance.now() - startMs),
   };

@@ -82,6 +82,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       paint,
     ),
     ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),
+    ...warningLines(valid === false ? [] : (soak.droppedWarnings ?? []), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
@@ -123,6 +124,7 @@ function unfinishedSoakLines(soak: SoakResult, paint: Painter): string[] {
   const { gaps, unfinished = [], wallMs } = soak;
   return [
     headline(soak, paint),
+    ...warningLines(soak.droppedWarnings ?? [], paint),
     ...gaps.map((gap) => `  ${gap}`),
     ...unfinished.slice(0, SEEDS_SHOWN_MAX).flatMap(unfinishedSeedLines),
     labelled('time', duration(wallMs)),

@@ -157,6 +157,7 @@ export function soakWarnings(soak: SoakResult): string[] {
     ...inapplicableWarnings(soak),
     ...untriedWarnings(soak),
     ...seedWarnings(results),
+    ...(soak.droppedWarnings ?? []),
     ...soakOutageWarnings(soak),
   ];
 }

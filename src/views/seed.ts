@@ -161,6 +161,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly failure: RecordedRun | null;
   /** The simulated seeds that were stopped before their end, with their last status. */
   readonly unfinished?: readonly UnfinishedSeed[];
+  /** The warnings that come only from real seeds that exceeded the budget and do not count. */
+  readonly droppedWarnings?: readonly string[];
   readonly totals: SeedTotals;
   readonly coverage: SoakCoverage;
   /** Set for a guided soak. */

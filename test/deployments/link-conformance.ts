@@ -201,7 +201,10 @@ export async function linkConformance(deployment: Deployment, obstacle?: string)
       expect(probes.cluster.view.steps.map(({ name }) => name)).not.toContain('data');
       await arm({ step: 'data' });
       expect(await echoMs()).toBe('ECONNRESET');
-      expect(await hitCounts()).toEqual([0, 1]);
+      expect((await faults.steps.heal()).evidence.byFault).toMatchObject([
+        { count: 0 },
+        { count: 1, evidence: { firstHit: { undecodedLink: { from: 'n1', to: 'n3', port: PORT } } } },
+      ]);
     });
 
     test.each([

@@ -75,6 +75,8 @@ export interface StepHit extends Pick<ProtocolStep, 'node' | 'isFromClient'> {
   readonly keptBytes?: number;
   /** With `endsPool`: the number of other connections that ended, if any did. */
   readonly othersEnded?: number;
+  /** A real deployment records the link if it could not decode the traffic. The port is the server's. */
+  readonly undecodedLink?: { readonly from: string; readonly to: string; readonly port: number };
 }
 
 /** The record of a step fault has the time at which it was armed. This is when it first took effect. */

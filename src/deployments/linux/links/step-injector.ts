@@ -24,7 +24,7 @@ export class StepInjector {
   readonly #undecided = new Map<number, { readonly armed: FaultHits; readonly event: StepEvent<End> }>();
   readonly #unreported: StepMatch[] = [];
   readonly #holds = new Map<End, NodeJS.Timeout>();
-  readonly #undecoded = new Map<NodeId, Required<Link>>();
+  readonly #undecoded = new Map<string, Required<Link>>();
   #matchCount = 0;
   #onMatch = (): void => {};
 
@@ -81,15 +81,21 @@ export class StepInjector {
 
   #onStep(event: StepEvent<End>): void {
     const { sender, step } = event;
-    const { flow } = sender.connection;
-    if (step.protocol === undefined && !this.#undecoded.has(flow.peer))
-      this.#undecoded.set(flow.peer, this.#link(flow));
+    const link = step.protocol === undefined && this.#link(sender.connection.flow);
+    if (link) this.#undecoded.set(`${link.from} ${link.to} ${link.port}`, link);
     if (sender.isHeld) return;
     const armed = this.#armed.match(event, (fault) => isPossible(fault, event));
     if (armed === undefined) return;
     const { fault, hits } = armed;
     const kept = fault.action === 'cut' && { keptBytes: keptBytes(fault, event) };
-    const hit = { node: step.node, step: step.name, isFromClient: step.isFromClient, atMs: 0, ...kept };
+    const hit = {
+      node: step.node,
+      step: step.name,
+      isFromClient: step.isFromClient,
+      atMs: 0,
+      ...kept,
+      ...(link && { undecodedLink: link }),
+    };
     const matchId = this.#matchCount++;
     hits.push(hit);
     sender.hold();
