@@ -450,7 +450,8 @@ export class SimWorld {
     if (machine.storage === null) return;
     if (this.actions !== null && LIFECYCLE.includes(what.kind))
       this.actions.add(machine.id, { kind: 'lifecycle', what }, []);
-    this.#onNodeEvent?.({ ...what, node: machine.id, timeNs: this.nowNs });
+    // The spread comes last, because Node 20 is slow to add fields after one.
+    this.#onNodeEvent?.({ node: machine.id, timeNs: this.nowNs, ...what });
     for (const each of this.observers) each.onHappening?.(machine, what);
   }
 
