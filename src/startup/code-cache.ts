@@ -13,6 +13,8 @@ interface Entry {
 
 interface UnsavedScript {
   readonly url: string;
+  /** The flags of V8 at the time of the compilation. */
+  readonly versionTag: number;
   readonly textChecksum: string;
   readonly script: Script;
 }
@@ -20,7 +22,7 @@ interface UnsavedScript {
 export class CodeCache {
   readonly #file: string | undefined;
   readonly #entries: Map<string, Entry>;
-  readonly #unsaved: UnsavedScript[] = [];
+  #unsaved: UnsavedScript[] = [];
 
   /** Without a file, every script is compiled from its text. */
   constructor(file: string | undefined) {
@@ -35,16 +37,19 @@ export class CodeCache {
     const cachedData = entry?.textChecksum === textChecksum ? entry.bytecode : undefined;
     const script = new Script(text, { filename: url, lineOffset: LINE_OFFSET, cachedData });
     if (cachedData === undefined || script.cachedDataRejected)
-      this.#unsaved.push({ url, textChecksum, script });
+      this.#unsaved.push({ url, versionTag: cachedDataVersionTag(), textChecksum, script });
     return script;
   }
 
   /**
    * Stores the scripts that were not cached. V8 compiles a function at its first call, so more is stored
-   * after the scripts have done their work.
+   * after the scripts have done their work. A script that was compiled under other flags waits until they are
+   * restored, because the next process will look it up under those flags.
    */
   save(): void {
-    const unsaved = this.#unsaved.splice(0);
+    const currentTag = cachedDataVersionTag();
+    const unsaved = this.#unsaved.filter(({ versionTag }) => versionTag === currentTag);
+    this.#unsaved = this.#unsaved.filter(({ versionTag }) => versionTag !== currentTag);
     if (this.#file === undefined || unsaved.length === 0) return;
     writeCacheFile(this.#file, () => {
       for (const { url, textChecksum, script } of unsaved)

@@ -2,13 +2,14 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { workerExecArgv } from './v8-flags.ts';
 
+const module = new URL('../../../dist/src/engine/pool/v8-flags.js', import.meta.url);
+
 it('gives a worker only options that this Node knows', () => {
   const { status, stderr } = spawnSync(process.execPath, [...workerExecArgv([]), '-e', '0']);
   expect({ status, stderr: String(stderr) }).toEqual({ status: 0, stderr: '' });
 });
 
 it('may be tuned while the optimizing compiler is at work', () => {
-  const module = new URL('../../../dist/src/engine/pool/v8-flags.js', import.meta.url);
   const script = `
     import { setFlagsFromString } from 'node:v8';
     import { tuneForSingleRun } from '${module}';
@@ -31,6 +32,19 @@ it('may be tuned while the optimizing compiler is at work', () => {
     }`;
   const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', script]);
   expect({ status, stderr: String(stderr) }).toEqual({ status: 0, stderr: '' });
+});
+
+it("restores this Node's default flags at the exit, which the code cache needs", () => {
+  const script = `
+    import { cachedDataVersionTag } from 'node:v8';
+    import { tuneForSingleRun } from '${module}';
+    const first = cachedDataVersionTag();
+    const print = () => console.log(cachedDataVersionTag() === first ? 'default' : 'tuned');
+    tuneForSingleRun();
+    print();
+    process.on('exit', print);`;
+  const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', script]);
+  expect(String(stdout)).toBe('tuned\ndefault\n');
 });
 
 it.each([[['-e', 'soak()']], [['--eval=soak()']], [['-p', '-e', 'soak()']]])(

@@ -6,6 +6,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { saveCodeCache } from '../../startup/running.ts';
 
+type Tuning = readonly [flag: string, defaultFlag: string];
+
 const IS_NODE_20 = process.versions.node.startsWith('20.');
 
 const WORKER_FLAGS = [
@@ -23,13 +25,13 @@ const WORKER_FLAGS = [
  * `--max-inlined-bytecode-size` is lowered, and a function that its compiler thread has chosen to inline no
  * longer fits.
  */
-const SINGLE_RUN_FLAGS = [
-  '--max-inlined-bytecode-size-cumulative=60',
-  '--no-turbo-loop-peeling',
-  '--semi-space-growth-factor=16',
-  '--no-parallel-scavenge',
+const SINGLE_RUN_FLAGS: readonly Tuning[] = [
+  ['--max-inlined-bytecode-size-cumulative=60', '--max-inlined-bytecode-size-cumulative=920'],
+  ['--no-turbo-loop-peeling', '--turbo-loop-peeling'],
+  ['--semi-space-growth-factor=16', '--semi-space-growth-factor=2'],
+  ['--no-parallel-scavenge', '--parallel-scavenge'],
   // Later versions of V8 lack this faster register allocator.
-  ...(IS_NODE_20 ? ['--turbo-force-mid-tier-regalloc'] : []),
+  ...(IS_NODE_20 ? [['--turbo-force-mid-tier-regalloc', '--no-turbo-force-mid-tier-regalloc'] as const] : []),
 ];
 
 /** Node's options for a worker: those of this process come last and win, but not its `--eval` script. */
@@ -44,7 +46,12 @@ export function workerExecArgv(own: readonly string[] = process.execArgv): strin
  * once a flag has changed, Node can no longer use the code cache of its own modules.
  */
 export function tuneForSingleRun(): void {
-  // The next process loads the present modules under the present flags, so their code is saved first.
+  setFlagsFromString(SINGLE_RUN_FLAGS.map(([flag]) => flag).join(' '));
+  process.off('exit', saveUnderDefaultFlags).on('exit', saveUnderDefaultFlags);
+}
+
+/** The modules that were loaded before the tuning can be saved only under the flags of that time. */
+function saveUnderDefaultFlags(): void {
+  setFlagsFromString(SINGLE_RUN_FLAGS.map(([, defaultFlag]) => defaultFlag).join(' '));
   saveCodeCache();
-  setFlagsFromString(SINGLE_RUN_FLAGS.join(' '));
 }
