@@ -137,15 +137,41 @@ describe('the files of a finding', () => {
 
   it("do not depend on the user's registry or tarball", () => {
     const packages = {
-      '': { devDependencies: { faultline: 'file:vendor/faultline.tgz' } },
+      '': { devDependencies: { a: '1', faultline: 'file:vendor/faultline.tgz' } },
       'node_modules/faultline': {},
       'node_modules/a': { version: '1.0.0', resolved: 'https://mirror.invalid/a/-/a-1.0.0.tgz' },
     };
     expect(JSON.parse(withoutOwnSources('package-lock.json', JSON.stringify({ packages }))).packages).toEqual(
       {
-        '': { devDependencies: {} },
+        '': { devDependencies: { a: '1' } },
         'node_modules/a': { version: '1.0.0' },
       },
     );
   });
 });
+
+it.each([2, 3])(
+  'a lock file of version %i loses the packages that only faultline needs',
+  (lockfileVersion) => {
+    const needed = {
+      '': { dependencies: { a: '1', faultline: '1' } },
+      'node_modules/a': { dependencies: { nested: '2', absent: '1' }, peerDependencies: { '@s/peer': '1' } },
+      'node_modules/a/node_modules/nested': { optionalDependencies: { shared: '1' } },
+      'node_modules/shared': { dependencies: { a: '1' } },
+      'node_modules/@s/peer': {},
+      'node_modules/web': { link: true, resolved: 'apps/web' },
+      'apps/web': { devDependencies: { tool: '1' } },
+      'node_modules/tool': {},
+    };
+    const packages = {
+      ...needed,
+      'node_modules/faultline': { dependencies: { nested: '1', shared: '1', own: '1' } },
+      'node_modules/faultline/node_modules/own': {},
+      'node_modules/nested': {},
+    };
+    const lock = { lockfileVersion, packages, ...(lockfileVersion === 2 && { dependencies: { own: {} } }) };
+    const text = withoutOwnSources('package-lock.json', JSON.stringify(lock));
+    expect(Object.keys(JSON.parse(text).packages)).toEqual(Object.keys(needed));
+    expect(text).not.toMatch(/own|faultline/);
+  },
+);

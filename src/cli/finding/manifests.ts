@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import type { Version } from '../../views/finding.ts';
+import { type NpmLock, withoutUnusedPackages } from './npm-lock.ts';
 
 const NPM_FILES = ['package.json', 'package-lock.json', 'npm-shrinkwrap.json'];
 export const MANIFESTS: readonly string[] = [
@@ -38,8 +39,8 @@ export function withoutOwnSources(file: string, text: string): string {
     return isOwn ? undefined : value;
   };
   try {
-    const fields: unknown = JSON.parse(text, reviver);
-    return isChanged ? `${JSON.stringify(fields, null, 2)}\n` : text;
+    const fields: NpmLock = JSON.parse(text, reviver);
+    return isChanged ? `${JSON.stringify(withoutUnusedPackages(fields), null, 2)}\n` : text;
   } catch {
     // The package manager reports such a file itself.
     return text;
