@@ -193,6 +193,8 @@ export interface Diagnosis {
    * Set if a write took effect more than twice before it was read. The events omit `uncitedCount` of these.
    */
   readonly executions?: { readonly count: number; readonly uncitedCount: number };
+  /** The number of other operations with a repeated write. Only the suspects of the anomaly are examined. */
+  readonly otherRepeatCount?: number;
   /** The faults of a shrunk run that no event shows. */
   readonly otherFaults?: { readonly labels: readonly FaultLabel[]; readonly areNeeded: boolean };
 }

@@ -13,7 +13,9 @@ const POP = ['redis', 'BRPOP jobs 5', ['jobs', '1']];
 
 it('blames the lost reply that carried the only job, and shows no later heartbeat', () => {
   const run = queueRun((worker) => worker.loseReply(...POP));
-  expect(run.explain('lost', { id: 1 })).toMatch(/^An item was taken .*LPUSH jobs 1.*BRPOP.*got no reply/s);
+  expect(run.explain('lost', { id: 1 })).toMatch(
+    /^An item was taken [^`]*`BRPOP.*got no reply.*Before that, api ran `LPUSH jobs 1/s,
+  );
   const bodies = run.keySteps('lost', { id: 1 }).map(({ body }) => body);
   expect(bodies).toEqual(expect.arrayContaining(['jobs 1', 'jobs 5']));
   expect(bodies.join()).not.toContain('heartbeats');

@@ -559,6 +559,22 @@ describe('a write that is sent again and again', () => {
   const after = (times) =>
     explained('read-too-high', (run) => resend(run.request('add', 7), times).end('info'), fromCache);
 
+  it.each([
+    [1, false],
+    [2, true],
+  ])('mentions another operation whose write was executed %i times: %s', (times, isMentioned) => {
+    const text = explained(
+      'read-too-high',
+      (run) => {
+        resend(run.request('add', 7), 2).end('info');
+        resend(run.request('add', 7), times).end('info');
+      },
+      fromCache,
+    );
+    expect(text).toMatch(/^A write was made twice/);
+    expect(text.includes('also repeated for at least 1 other operation')).toBe(isMentioned);
+  });
+
   it('has each execution cited or counted', () => {
     expect(after(3)).toMatch(/^A write was made 3 times: redis executed api's `INCRBY c 7`/);
     expect(after(3).match(/api sent the same write again and redis executed it/g)).toHaveLength(2);

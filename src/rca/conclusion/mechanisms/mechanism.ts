@@ -21,7 +21,7 @@ import { durable, restored } from './stages/durability.ts';
 import { handled } from './stages/exit.ts';
 import { observed, returned } from './stages/observation.ts';
 import { checked } from './stages/race.ts';
-import { repeated } from './stages/repetition.ts';
+import { repeated, withOtherRepeats } from './stages/repetition.ts';
 import { retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
 import { truncated } from './stages/truncation.ts';
@@ -144,12 +144,14 @@ function defectSeenBy(
     // The calls of the observer show where a write should have arrived.
     return supported(found, ...journey.attempts, ...(found?.defect === 'missing' ? [journey.observer] : []));
   };
-  return (
+  const found =
     (observer && supported(returned(run, observer, usualFor(observer)), observer)) ??
     firstOf(STAGE_CHECKS, (check) => firstOf(journeys, (each) => checkedStage(check, each))) ??
     (journeys[0] && unattributedRace(journeys[0])) ??
     firstOf(journeys, (each) => checkedStage(delivered, each)) ??
-    supported(accountOf(journeys))
+    supported(accountOf(journeys));
+  return (
+    found && withOtherRepeats(found, () => journeys.flatMap((each) => checkedStage(repeated, each) ?? []))
   );
 }
 

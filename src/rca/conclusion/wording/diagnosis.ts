@@ -104,17 +104,30 @@ function headline({ stage, defect, name, executions }: Diagnosis): string {
 }
 
 export function diagnosisSentences(diagnosis: Diagnosis): string[] {
-  const { events } = diagnosis;
-  const middle = Math.max(1, Math.floor(events.length / 2));
-  const split = isQualifier(events[middle], events[middle - 1]) ? middle + 1 : middle;
-  const [first, rest] = [narrated(events, 0, split), narrated(events, split, events.length)];
-  const faults = otherFaultsText(diagnosis);
-  const then = timeText(events[split], events.slice(0, split)) === '' ? 'then ' : '';
-  const second = [rest && then + rest, uncitedText(diagnosis), faults].filter(Boolean).join('; ');
+  const [first, rest] = narration(diagnosis);
+  const second = [rest, uncitedText(diagnosis), otherRepeatsText(diagnosis), otherFaultsText(diagnosis)]
+    .filter(Boolean)
+    .join('; ');
   return [
     `${headline(diagnosis)}: ${first}.`,
     ...(second === '' ? [] : [`${second[0]!.toUpperCase()}${second.slice(1)}.`]),
   ];
+}
+
+/** The events of the first sentence, and those of the second. */
+function narration({ events, main, name }: Diagnosis): [string, string] {
+  // This headline is about one reply, which a reader attributes to the first call after it.
+  const start = name === 'lost-delivery' ? events.indexOf(main) : 0;
+  if (start > 0)
+    return [
+      narrated(events.slice(start), 0, events.length - start),
+      `before that, ${narrated(events, 0, start)}`,
+    ];
+  const middle = Math.max(1, Math.floor(events.length / 2));
+  const split = isQualifier(events[middle], events[middle - 1]) ? middle + 1 : middle;
+  const rest = narrated(events, split, events.length);
+  const then = timeText(events[split], events.slice(0, split)) === '' ? 'then ' : '';
+  return [narrated(events, 0, split), rest && then + rest];
 }
 
 /** Consecutive actions of one node share their subject. */
@@ -178,6 +191,10 @@ function uncitedText({ uncitedWriteCount: count, executions }: Diagnosis): strin
   return count
     ? `${counted(count, 'more write')} to that data also came between the check and its write`
     : '';
+}
+
+function otherRepeatsText({ otherRepeatCount: count }: Diagnosis): string {
+  return count ? `a write was also repeated for at least ${counted(count, 'other operation')}` : '';
 }
 
 function otherFaultsText({ otherFaults, events }: Diagnosis): string {

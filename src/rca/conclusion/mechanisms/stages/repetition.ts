@@ -78,6 +78,16 @@ export function repeated(journey: Journey): Diagnosis | undefined {
   );
 }
 
+/** One reset can make a client resend a whole pipeline, and then one write does not explain the result. */
+export function withOtherRepeats(found: Diagnosis, ofAllSuspects: () => readonly Diagnosis[]): Diagnosis {
+  const isRepeat = ({ stage, defect }: Diagnosis): boolean => stage === 'applied' && defect === 'repeated';
+  if (!isRepeat(found)) return found;
+  const others = ofAllSuspects().filter(
+    (each) => isRepeat(each) && each.operation?.index !== found.operation?.index,
+  );
+  return others.length === 0 ? found : { ...found, otherRepeatCount: others.length };
+}
+
 function repeatedWrite(journey: Journey, pair: Pair, events: readonly Optional[]): Diagnosis {
   const further = furtherExecutions(journey, pair);
   const cited = further.slice(0, FURTHER_CITED_MAX).map((call) => executionEvent(journey, pair, call));
