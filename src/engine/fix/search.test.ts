@@ -4,7 +4,7 @@ import { searchWith } from './search.ts';
 const BASELINE = { readyNs: 0, variants: { reseeded: { failing: 30, runs: 60 } } };
 
 /** Checks a fix after which every variant passes, each at this cost. */
-function checkedAtCost(cost) {
+function checkedAtCost(cost, known = { baseline: BASELINE }) {
   const run = { kind: 'passes', variant: {}, outcome: { valid: true }, cost };
   const runner = {
     exact: run,
@@ -13,7 +13,7 @@ function checkedAtCost(cost) {
     run: async () => run,
     onFormerDisk: async () => null,
   };
-  return searchWith(runner, { baseline: BASELINE });
+  return searchWith(runner, known);
 }
 
 it('runs all variants if they are cheap', async () => {
@@ -49,4 +49,10 @@ it.each([
   };
   expect(await searchWith(runner, { baseline: BASELINE })).toMatchObject({ valid: outcome.valid, message });
   expect(runner.run).toHaveBeenCalledTimes(runs);
+});
+
+it('says how to get a baseline if the file has none', async () => {
+  const { valid, message } = await checkedAtCost(1, {});
+  expect(valid).toBe(true);
+  expect(message).toMatch(/^0 of \d+ variants fail, but .* undo it, run "faultline keep" on this file/);
 });

@@ -28,6 +28,9 @@ const EARLY_END = { cost: 42_000, pValue: 0.002 };
 const INTERRUPTED = 'the check was interrupted';
 const ONLY_A_NEW_SEED =
   'no variant fails, but a new seed has the same anomaly: the fix is incomplete, or this is another bug';
+const NO_BASELINE =
+  ', but they were never run while the bug was present, so they may pass with it too. To confirm a fix, ' +
+  'undo it, run "faultline keep" on this file, restore the fix, and test the file that "keep" wrote';
 
 const NOT_STARTED: Conclusion = {
   status: 'inconclusive',
@@ -139,7 +142,8 @@ async function searchOnce(
   return {
     ...ofExact,
     ...conclusion,
-    message: conclusion.message + more + skipped,
+    message:
+      conclusion.message + more + skipped + (conclusion.valid === true && before === null ? NO_BASELINE : ''),
     now,
     ...(isInterrupted && { isInterrupted }),
   };
@@ -229,8 +233,7 @@ function withoutFailure(now: Tally, before: Tally | null, flaw: string | null): 
   const count = `0 of ${plural(now.runs, 'variant')} fail`;
   const status = 'inconclusive';
   if (flaw !== null) return { status, valid: 'unknown', message: `${count}, but ${flaw}` };
-  if (before === null)
-    return { status, valid: true, message: `${count}, but they were never run while the bug was present` };
+  if (before === null) return { status, valid: true, message: count };
   const among = before.runs === now.runs ? '' : ` of ${grouped(before.runs)}`;
   const message = `${count}; ${grouped(before.failing)}${among} did before`;
   if (before.failing >= FAILURES_MIN) return { status: 'fixed', valid: true, message };
