@@ -28,3 +28,11 @@ it('advises a longer run if its only fault kept the system down', () => {
     expect.stringContaining('raise --time-limit, because the run had only one fault'),
   ]);
 });
+
+it.each([
+  [undefined, ['a read was stale']],
+  ['shrunk.json', []],
+])('shows the notes of learning unless a file is replayed: %s', (file, warnings) => {
+  const scenario = { file, learning: { notes: ['a read was stale'] } };
+  expect(warningsOfRun(true, { scenario, history: [], faults: [], results: [] })).toEqual(warnings);
+});

@@ -28,7 +28,8 @@ export function commonWarnings(valid: Verdict, run: WarnedRun): string[] {
   return [
     ...egressWarnings(run.evidence?.egress),
     ...undecodedLinkWarnings(valid, run),
-    ...(run.scenario.learning?.notes ?? []),
+    // The notes in a reproduction file describe the system as it was, which may have been fixed since.
+    ...(isShrunk(run.scenario) ? [] : (run.scenario.learning?.notes ?? [])),
     ...checkerWarnings(valid, run.results),
   ];
 }
