@@ -18,6 +18,11 @@ const STEP_VARIANTS: Readonly<Partial<Record<FaultVariant, string>>> = {
   close: 'a closed connection',
   cut: 'a truncated reply',
 };
+const LIBRARY_NOUNS: Readonly<Partial<Record<Version['source'], string>>> = {
+  npm: 'npm package',
+  pip: 'Python package',
+  gem: 'Ruby gem',
+};
 
 export type TitleData = Pick<Finding, 'severity' | 'faults' | 'keyPackages' | 'versions'>;
 
@@ -27,11 +32,22 @@ export function findingTitle(finding: TitleData): string {
     faults.length === 0
       ? 'without any fault'
       : `after ${faults.length <= 2 ? faults.join(' and ') : 'several faults'}`;
-  const software = namedSoftware(finding).map(({ name, version, source }) =>
-    source === 'program' ? name : `${name} ${version}`,
-  );
+  const software = namedSoftware(finding);
   const title = `${OUTCOMES[finding.severity]} ${situation}`;
-  return software.length === 0 ? title : `${title}, with ${software.join(', ')}`;
+  return software.length === 0 ? title : `${title}, with ${softwareText(software)}`;
+}
+
+/** A client library often has the name of its server, so the text says what kind of package it is. */
+function softwareText(software: readonly Version[]): string {
+  const groups = [...new Set(software.map(({ source }) => source))].map((source) => {
+    const group = software.filter((each) => each.source === source);
+    const names = group
+      .map(({ name, version }) => (source === 'program' ? name : `${name} ${version}`))
+      .join(', ');
+    const noun = LIBRARY_NOUNS[source];
+    return noun === undefined ? names : `the ${noun}${group.length > 1 ? 's' : ''} ${names}`;
+  });
+  return groups.join(' and ');
 }
 
 function faultName({ kind, variant = 'reset' }: FaultTraits): string {

@@ -16,8 +16,12 @@ const FINDING = {
 };
 
 it.each([
-  [{}, 'A process exits after a connection reset, with orm 1.0'],
-  [{ faults: [{ kind: 'disk-full' }] }, 'A process exits after a full disk, with orm 1.0'],
+  [{}, 'A process exits after a connection reset, with the npm package orm 1.0'],
+  [
+    { faults: [], keyPackages: [library('a'), library('b'), { ...library('redis'), source: 'pip' }] },
+    'A process exits without any fault, with the npm packages a 1.0, b 1.0 and the Python package redis 1.0',
+  ],
+  [{ faults: [{ kind: 'disk-full' }] }, 'A process exits after a full disk, with the npm package orm 1.0'],
   [{ keyPackages: [...'abcd'].map(library), faults: [] }, 'A process exits without any fault'],
   [
     { keyPackages: [], faults: [{ kind: 'dns' }, {}, { kind: 'kill' }] },
@@ -46,7 +50,7 @@ it('shows the key packages and the anomaly, and folds the other packages', () =>
 
 it("does not let a package's name become markup", () => {
   const markdown = findingMarkdown({ ...FINDING, keyPackages: [library('<b>\n# [x](y)')] });
-  expect(markdown.split('\n')[0]).toMatch(/with &lt;b&gt; \\# \\\[x\\\]\\\(y\\\) 1\.0$/);
+  expect(markdown.split('\n')[0]).toMatch(/package &lt;b&gt; \\# \\\[x\\\]\\\(y\\\) 1\.0$/);
 });
 
 it.each([
@@ -73,4 +77,17 @@ it.each([
   expect(lines[0]).toBe(first);
   for (const text of [markdown, lines.join()]) expect(text.includes('> marks')).toBe(isMarked);
   expect(markdown).not.toContain('see the report');
+});
+
+it('says what a reproduction prints, and asks the reporter for the tarball', () => {
+  const markdown = findingMarkdown(FINDING);
+  expect(markdown).toContain('prints INVALID and "node-exit"');
+  expect(markdown).toContain("_Reporter: attach faultline's tarball");
+  expect(markdown).not.toMatch(/checker|repository/);
+});
+
+it.each([true, false])('explains the simulator and shrinking only if they were used: %s', (isUsed) => {
+  const markdown = findingMarkdown({ ...FINDING, isShrunk: isUsed, reproduces: isUsed || null });
+  for (const text of ['times are simulated', 'faultline shrinks'])
+    expect(markdown.includes(text)).toBe(isUsed);
 });

@@ -35,6 +35,13 @@ const REASONS: Readonly<Record<OmissionReason, string>> = {
 /** A queue or a broker has acknowledgments of its own. */
 const ACKNOWLEDGMENT = 'Here, "acknowledged" means that the client of the test got a success response.';
 
+const SIMULATOR =
+  'The simulator runs the code under test on a simulated network, disk and clock, so all times are simulated.';
+const TERMS =
+  'A node is a machine of the tested system, "process N" is a client of the test, and an operation is a ' +
+  'request of such a client. FAULT marks what faultline injected, and ⇒ precedes a reply.';
+const SHRINKING = 'faultline shrinks a failing run by removing faults and operations while it still fails.';
+
 /** Only the reporter knows these. The prompts are visible, so that they are not overlooked. */
 const REPORTER_SECTIONS: readonly string[] = [
   '## Expected behaviour',
@@ -59,26 +66,28 @@ export function findingMarkdown(finding: Finding): string {
       `It reports the anomaly "${inert(failure.type)}".`,
     anomaly !== undefined && `> ${sentence(anomaly)}`,
     finding.severity === 'loss' && ACKNOWLEDGMENT,
+    finding.reproduces !== null && SIMULATOR,
     ...REPORTER_SECTIONS,
     '## Conclusion',
     ...[...conclusion, ...otherCauseSentences(originalConclusion), ...advice].map(sentence),
     '## Steps',
+    finding.isShrunk ? `${TERMS} ${SHRINKING}` : TERMS,
     sentence(cause.summary),
     fenced(timelineLines(cause, 'the end of "Reproduce" below').join('\n'), 'text'),
     bullets(cause.findings),
     '## Versions',
     ...versionTables(finding),
     '## Reproduce',
-    'faultline is not in the npm registry: `npm ci && npm pack` in its repository builds its tarball. ' +
-      'Put the tarball into the directory of the attached files, and run these commands there.',
+    "_Reporter: attach faultline's tarball, or say where to get it._",
+    'faultline needs Node.js, and is not in the npm registry. ' +
+      'Put its tarball into the directory of the attached files, and run these commands there.',
     programs.length > 0 && `These programs must be installed: ${inert(programs.join(', '))}.`,
     variables.length > 0 && `These environment variables need values: ${inert(variables.join(', '))}.`,
     finding.needsMachines && 'Add the options for your own hosts or cluster to the last command.',
     fenced([...finding.install, finding.reproduce].join('\n')),
-    `The last command prints INVALID and exits with 1 if the run fails. ` +
-      `In its output, "${inert(failure.checker)}" names a checker of faultline, and not a promise of the system. ` +
+    `If the failure occurs, the last command prints INVALID and "${inert(failure.type)}", and exits with 1. ` +
       `${checkSentence(finding)} ` +
-      'Afterwards, `npx --no-install faultline explain latest` writes the report with every step.',
+      'Afterwards, `npx --no-install faultline explain latest` writes an HTML report with the folded steps.',
     '## Files',
     bullets(copiedLines(finding)),
     finding.omitted.length > 0 && `Left out:\n\n${bullets(omittedLines(finding))}`,

@@ -77,7 +77,9 @@ describe('an exported finding', { timeout: 300_000 }, () => {
     for (const text of ['| forgetful | 1.2.3 | npm |', 'POST /add/', 'faultline test shrunk.json'])
       expect(user.read('out/FINDING.md')).toContain(text);
     expect(user.read('out/FINDING.md')).toMatch(/## Conclusion\n\nEarlier /);
-    expect(user.read('out/FINDING.md')).toMatch(/^# .* without any fault, with forgetful 1\.2\.3\n/);
+    expect(user.read('out/FINDING.md')).toMatch(
+      /^# .* without any fault, with the npm package forgetful 1\.2\.3\n/,
+    );
   });
 
   it.each([

@@ -36,7 +36,7 @@ export const exportAsFinding: Command = async (options, session) => {
   const next =
     reproduces === false
       ? 'add the missing files with --include or --project, and export again'
-      : 'fill in "Expected behaviour" and "Control" in the report, and read the files before you share ' +
+      : 'replace the lines of the report that start with "Reporter:", and read the files before you share ' +
         'them: a credential without a telling name is not recognized';
   session.terminal.print([
     ...exportedLines(finding),
