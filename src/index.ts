@@ -187,6 +187,7 @@ export type {
   ProcessId,
 } from './core/history/op.ts';
 export { LENGTH_INT, LENGTH_NULL, type PackedTxns, TxnPacker } from './core/history/packed-txns.ts';
+export { recipientOf } from './core/history/recipient.ts';
 export type { Hosts } from './core/hosts.ts';
 export { Interpreter, type InterpreterOptions } from './core/interpreter.ts';
 export type {
@@ -484,7 +485,7 @@ export type {
   SuiteSummary,
   VerdictCounts,
 } from './views/site.ts';
-export { splitParameters } from './views/steps.ts';
+export { splitParameters, symbolLegend } from './views/steps.ts';
 export {
   bisectableOf,
   type CellChange,

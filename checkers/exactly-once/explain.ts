@@ -56,7 +56,8 @@ export class Explainer {
       `${request} was acknowledged at ${at(done)} ${loss}`,
       [
         `Operation ${submit}, which submitted ${request}, succeeded at ${at(done)}.`,
-        `Operation ${read}, the final read of the effects, began at ${at(read)} and found none for ${request}.`,
+        `Operation ${read}, the final read of the effects, ran from ${at(read)} to ` +
+          `${at(this.#history.pairOf(read))} and found none for ${request}.`,
       ],
       { id, effects: 0, ...(wasSeen && { wasSeen }) },
     );

@@ -61,9 +61,10 @@ export function exactlyOnce(options: ExactlyOnceOptions = {}): Checker {
     anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['lost-effect'],
     ...configurable(exactlyOnce, options),
-    check: skippingMalformed(isMalformed, (history, context, skipped) =>
-      check(history, context, duplicates, skipped),
-    ),
+    check: skippingMalformed(isMalformed, (history, context, skipped) => ({
+      ...check(history, context, duplicates, skipped),
+      ...(duplicates && { label: 'at-least-once' }),
+    })),
   };
 }
 

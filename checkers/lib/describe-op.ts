@@ -1,5 +1,5 @@
 /** How messages name an operation, so that it can be found in the history. */
-import { type History, type Key, NS_PER_MS } from '../../src/index.ts';
+import { type History, type Key, NS_PER_MS, recipientOf } from '../../src/index.ts';
 import { clockFor } from './wording.ts';
 
 /** `process 3's read on n2 (op 12)` */
@@ -9,7 +9,7 @@ export function describeOp(history: History, index: number): string {
 
 /** ` on n2`, or empty if the node that served the operation is unknown. */
 export function onNode(history: History, index: number): string {
-  const node = history.nodeOf(index);
+  const node = recipientOf(history, index);
   return node === undefined ? '' : ` on ${node}`;
 }
 
@@ -21,7 +21,7 @@ export function completionsOf(
   // Microseconds would only distract in a message.
   const endNs = (op: number) => history.timeNsAt(history.pairOf(op));
   const clock = clockFor(ops.map((op) => Math.round(endNs(op) / NS_PER_MS) * NS_PER_MS));
-  return (op, node = history.nodeOf(op)) =>
+  return (op, node = recipientOf(history, op)) =>
     `${node === undefined ? `by process ${history.processAt(op)}` : `on ${node}`} at ${clock(endNs(op))}`;
 }
 

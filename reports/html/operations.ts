@@ -1,7 +1,15 @@
 /**
  * Lookups and text for the operations that anomaly views refer to. An operation is its invocation's index.
  */
-import { type History, type Key, NEMESIS_PROCESS, NONE, NS_PER_MS, TYPE } from '../../src/index.ts';
+import {
+  type History,
+  type Key,
+  NEMESIS_PROCESS,
+  NONE,
+  NS_PER_MS,
+  recipientOf,
+  TYPE,
+} from '../../src/index.ts';
 import { momentText, naturalOrder, valueText } from './format.ts';
 
 /** The client operations on a key, in order of invocation. */
@@ -25,7 +33,7 @@ export function timeText(history: History, event: number): string {
 
 /** `read (op 12, n2) at 1.234 s`, with the time of its invocation, and its outcome unless it succeeded. */
 export function opReference(history: History, op: number): string {
-  const [node, outcome] = [history.nodeOf(op), history.outcomeOf(op)];
+  const [node, outcome] = [recipientOf(history, op), history.outcomeOf(op)];
   const facts = [`op ${op}`, ...(node === undefined ? [] : [node]), ...(outcome === 'ok' ? [] : [outcome])];
   return `${history.fAt(op)} (${facts.join(', ')}) at ${timeText(history, op)}`;
 }

@@ -58,11 +58,15 @@ export class SessionClient implements AsyncClient {
   }
 
   shownExchanges(value: unknown): readonly OpExchange[] {
-    return this.#link.transcript.take(
+    const { transcript, section, node: own } = this.#link;
+    const exchanges = transcript.take(
       value,
       (text) => this.#session.shown(text),
       (exchange) => this.#session.filteredExchange(exchange),
     );
+    if (section?.given.role === undefined || exchanges.length === 0) return exchanges;
+    const node = this.#session.recipient(section, own).id;
+    return node === own.id ? exchanges : exchanges.map((each) => ({ ...each, node }));
   }
 
   close(): void {

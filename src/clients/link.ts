@@ -55,6 +55,8 @@ type Micro = readonly [f: 'append' | 'r', key: number, value: unknown];
 export class Link {
   readonly node: ServerNode;
   readonly transcript = new Transcript();
+  /** The section of the latest call. */
+  section: Section | undefined;
   readonly #session: LinkSession;
   readonly #connections = new Map<Section, Connection>();
 
@@ -119,6 +121,7 @@ export class Link {
     outer?.addEventListener('abort', stop);
     const { signal } = abort;
     const exchanges: Exchange[] = [];
+    this.section = section;
     this.transcript.add(exchanges);
     const operations: Operation[] = [];
     const perform = async (): Promise<Completion> => {

@@ -145,10 +145,16 @@ export class Session implements ClientSession {
     return driver;
   }
 
-  #address({ protocol, given }: Section, own: ServerNode): Address {
+  /** The node to which a client of `own` sends the requests of the section. */
+  recipient({ given }: Section, own: ServerNode): ServerNode['nodes'][number] {
     const peers = own.nodes.filter(({ role }) => role === given.role);
     const position = own.nodes.filter(({ role }) => role === own.role).findIndex(({ id }) => id === own.id);
-    const node = given.role === undefined ? own : peers[position % peers.length]!;
+    return given.role === undefined ? own : peers[position % peers.length]!;
+  }
+
+  #address(section: Section, own: ServerNode): Address {
+    const { protocol, given } = section;
+    const node = this.recipient(section, own);
     const ports = this.mapping.portsOf(node);
     const standard = PROTOCOLS[protocol].port;
     const isStandard = standard !== undefined && (ports.length === 0 || ports.includes(standard));

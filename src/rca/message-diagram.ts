@@ -2,8 +2,10 @@
  * The messages around an anomaly of a recorded run, as a Lamport diagram. A run has far too many to draw, so
  * it shows those sent during each operation of the witness, and those that spread from its node.
  */
+
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { recipientOf } from '../core/history/recipient.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import { clipped } from '../core/wording.ts';
@@ -59,7 +61,7 @@ export function messageDiagram(input: MessageDiagramInput): LamportDiagram | nul
 function aroundOperations(ops: readonly number[], { history, read }: MessageDiagramInput): Send[] {
   const spans = ops.map((op) => {
     const end = history.pairOf(op) === NONE ? history.length - 1 : history.pairOf(op);
-    return { fromNs: history.timeNsAt(op), toNs: history.timeNsAt(end), node: history.nodeOf(end) };
+    return { fromNs: history.timeNsAt(op), toNs: history.timeNsAt(end), node: recipientOf(history, end) };
   });
   const isNear = (timeNs: number) =>
     spans.some(({ fromNs, toNs }) => fromNs <= timeNs && timeNs <= toNs + MARGIN_NS);
@@ -131,7 +133,7 @@ function operationRows(history: History, op: number): DiagramRow[] {
   const end = history.pairOf(op);
   if (end === NONE) return [invocation];
   const { type, value, error } = history.op(end);
-  const node = history.nodeOf(end);
+  const node = recipientOf(history, end);
   const result = row('result', end, `${type} ${error ?? JSON.stringify(value ?? null)}`);
   return [
     invocation,

@@ -2,11 +2,13 @@
  * The timeline of an anomaly in a run that cannot be replayed: the witness, the faults, and the log lines
  * that set this run apart.
  */
+
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { isStepFault } from '../core/faults/protocol-step.ts';
 import { isClientErrorLine } from '../core/harness-lines.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { recipientOf } from '../core/history/recipient.ts';
 import { withMessagesFolded } from '../core/log-messages.ts';
 import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
@@ -75,7 +77,7 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
 
 function operationRows(history: History, invocation: number): DiagramRow[] {
   const lanes = [processLane(history.processAt(invocation))];
-  const node = history.nodeOf(invocation);
+  const node = recipientOf(history, invocation);
   const text = invocationTextAt(history, invocation, valueText) + (node === undefined ? '' : ` at ${node}`);
   const rows = [row('operation', history.timeNsAt(invocation) / 1e6, lanes, text)];
   const completion = history.pairOf(invocation);

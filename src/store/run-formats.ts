@@ -319,6 +319,7 @@ const result = v.object({
   results: v.array(
     v.object({
       checker: string,
+      label: v.optional(string),
       valid: verdict,
       summary: string,
       anomalies: v.array(anomaly),

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { clientErrors } from '../../checkers/client-errors.ts';
+import { exactlyOnce } from '../../checkers/exactly-once/index.ts';
 import { History } from '../core/history/history.ts';
+import { withServingNodes } from '../core/verdict/anomalies.ts';
 import { invariant } from '../core/verdict/invariant.ts';
 import { exitResults, healthResult } from '../run/cluster-results.ts';
 import { faultSummaries } from './faults.ts';
@@ -140,4 +142,29 @@ it.each([
   const lines = checkLines([...exits, health, { checker: 'a', valid: false, anomalies: [lost] }], paint);
   const note = 'the work may only be waiting: worker exited at 3.000 s and was still down at the end';
   expect(lines.join().includes(note)).toBe(isNoted);
+});
+
+it.each([
+  [false, 'exactly-once'],
+  [true, 'at-least-once'],
+])('shows a lost job with duplicates=%s as a violation of %s', (duplicates, name) => {
+  const exchanges = Array(6).fill({ request: 'SMEMBERS done', response: '[]', node: 'db' });
+  const history = History.of(
+    [
+      { type: 'invoke', f: 'submit', value: 1 },
+      { type: 'ok', f: 'submit', value: 1, node: 'api' },
+      { type: 'invoke', f: 'effects', value: null },
+      { type: 'ok', f: 'effects', value: [], node: 'api', exchanges },
+    ].map((op, timeNs) => ({ ...op, timeNs, process: 0 })),
+  );
+  const result = withServingNodes(exactlyOnce({ duplicates }).check(history, {}), history);
+  const lines = checkLines([result], paint).map((line) => line.trim());
+  expect(result.checker).toBe('exactly-once');
+  expect(lines[0]).toContain(`✗ ${name}: `);
+  expect(lines.slice(-4)).toEqual([
+    'process 0, op 2: SMEMBERS done (6 times)',
+    '→ []',
+    "node api: process 0's submit (op 0)",
+    "node db: process 0's effects (op 2)",
+  ]);
 });

@@ -84,7 +84,7 @@ export function checkLines(results: readonly CheckResult[], paint: Painter): str
   const markOf = (each: CheckResult): string =>
     isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint);
   return [...new Set([...invalidInReadingOrder(results), ...results])].flatMap((each, i) => [
-    `  ${markOf(each)} ${each.checker}: ${each.summary}`,
+    `  ${markOf(each)} ${each.label ?? each.checker}: ${each.summary}`,
     ...witnessLines(each, consequences, paint),
     ...(i === 0 && cause !== undefined ? [`      likely cause: ${cause.message}`] : []),
     ...assertionLines(each.assertions ?? []),
@@ -149,16 +149,20 @@ function waitingLines(consequences: ReadonlyMap<Anomaly, readonly FinalExit[]>):
   return [`        the work may only be waiting: ${named} and ${verb} still down at the end`];
 }
 
-/** The last requests of the witness, each with its response. */
+/** The last requests of the witness, each with its response. Equal polls in a row are shown once. */
 function exchangeLines({ exchanges = [] }: Anomaly): string[] {
   const brief = (text: string): string => clipped(text, EXCHANGE_COLUMNS_MAX);
-  const lines = exchanges
-    .slice(-EXCHANGES_MAX)
-    .flatMap(({ op, process, request, response }) => [
-      `        process ${process}, op ${op}: ${brief(request)}`,
+  const texts = exchanges.map(({ op, request, response }) => JSON.stringify([op, request, response]));
+  const starts = [...texts.keys()].filter((i) => texts[i] !== texts[i - 1]).slice(-EXCHANGES_MAX);
+  const lines = starts.flatMap((start, i) => {
+    const { op, process, request, response } = exchanges[start]!;
+    const count = (starts[i + 1] ?? exchanges.length) - start;
+    return [
+      `        process ${process}, op ${op}: ${brief(request)}${count > 1 ? ` (${count} times)` : ''}`,
       `          → ${brief(response)}`,
-    ]);
-  const left = exchanges.length - EXCHANGES_MAX;
+    ];
+  });
+  const left = starts[0] ?? 0;
   return left > 0 ? [`        … ${plural(left, 'earlier request')}`, ...lines] : lines;
 }
 
@@ -209,7 +213,8 @@ export function activityLines(result: RunResult): string[] {
   const { ok, fail, info } = probes ?? result.counts;
   const { durationMs, wallMs, scenario } = result;
   const total = ok + fail + info;
-  const rate = grouped(total / Math.max(durationMs / 1000, 0.001));
+  const perSecond = total / Math.max(durationMs / 1000, 0.001);
+  const rate = perSecond < 1 ? Number(perSecond.toPrecision(1)) : grouped(perSecond);
   const counts = `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}`;
   const time = isSimulated(scenario)
     ? `${duration(durationMs)} simulated in ${duration(wallMs)} (${speed({ ownMs: durationMs, wallMs })})`

@@ -108,3 +108,16 @@ export function splitParameters(
 ): [statement: string, parameters: string] {
   return [body.slice(0, at), body.slice(at)];
 }
+
+const SYMBOLS: readonly (readonly [RegExp, string])[] = [
+  [/·/, '· stands for unprintable bytes.'],
+  [/⏎/, '⏎ stands for a line break.'],
+  [/\bEVAL\w* \{/, 'A Lua script is shown as the commands in its source, in braces.'],
+];
+
+/** A sentence for each symbol in the texts that replaces bytes of the recorded data. */
+export function symbolLegend(texts: readonly string[]): string[] {
+  return SYMBOLS.filter(([symbol]) => texts.some((text) => symbol.test(text))).map(
+    ([, sentence]) => sentence,
+  );
+}

@@ -37,3 +37,30 @@ clients:
     expect.stringMatching(summary),
   ]);
 });
+
+it('a witness names the node that the final read polled, and says for how long', async () => {
+  const user = new InProcessUser({
+    'server.mjs': SERVER,
+    'store.mjs': `import { createServer } from 'node:net';
+createServer((socket) => socket.on('error', () => {}).on('data', (data) => {
+  for (const command of String(data).split('*').slice(1))
+    socket.write(/smembers/i.test(command) ? '*0\\r\\n' : '+OK\\r\\n');
+})).listen(6379, process.argv[2]);`,
+    'target.yaml': `roles:
+  api: { run: 'node {dir}/server.mjs {host}', ports: [8080] }
+  store: { run: 'node {dir}/store.mjs {host}', ports: [6379] }
+clientRole: api
+clients:
+  effects:
+    check: false
+    atLeastOnce: true
+    wait: 20s
+    http: { submit: 'POST /{value}' }
+    redis: { role: store, effects: SMEMBERS done }`,
+  });
+  const { stdout, stderr } = await user.run('test target.yaml --on sim -t 1 --rate 20 --seed 1 --no-report');
+  expect(stdout, stderr).toContain('✗ at-least-once: ');
+  expect(stdout).toMatch(/node api-1: process \d+'s submit .*\n +node store-1: process \d+'s effects/);
+  const [, fromS, untilS] = /ran from (\S+) s to (\S+) s and found none/.exec(stdout);
+  expect(untilS - fromS).toBeGreaterThan(19);
+});

@@ -18,4 +18,5 @@ clients:
   effects:
     http: { submit: 'PUT /jobs/{value}' }
     redis: { role: redis, effects: SMEMBERS done }
+    atLeastOnce: true
     wait: 2m # a stalled job returns after about 10 s

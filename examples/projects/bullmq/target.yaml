@@ -16,4 +16,5 @@ clients:
   effects:
     http: { submit: 'PUT /jobs/{value}' }
     redis: { role: redis, effects: SMEMBERS done }
+    atLeastOnce: true
     wait: 3m # a stalled job returns after about a minute

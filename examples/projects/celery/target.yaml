@@ -17,4 +17,5 @@ clients:
   effects:
     http: { submit: 'PUT /jobs/{value}' }
     redis: { role: redis, effects: SMEMBERS done }
+    atLeastOnce: true
     wait: 4m # a worker looks for unacknowledged tasks every 100 s

@@ -22,4 +22,5 @@ clients:
         # The jobs of a dead worker stay locked for four hours, as documented. This skips that wait.
         - UPDATE graphile_worker._private_jobs SET locked_at = NULL, locked_by = NULL WHERE locked_at < now() - interval '10 s'
         - SELECT n FROM done
+    atLeastOnce: true
     wait: 1m

@@ -1,5 +1,12 @@
 /** Turns a scene into swimlanes: the faults on top, a lane per node, and any linearized states below. */
-import { type FaultRecord, faultTraits, type History, NONE, NS_PER_MS } from '../../../src/index.ts';
+import {
+  type FaultRecord,
+  faultTraits,
+  type History,
+  NONE,
+  NS_PER_MS,
+  recipientOf,
+} from '../../../src/index.ts';
 import { clip, momentText, naturalOrder, opText, plainText, plural } from '../format.ts';
 import { opReference } from '../operations.ts';
 import { faultText, othersText } from '../views/active-faults.ts';
@@ -47,7 +54,9 @@ export function swimlanesOf(scene: Scene, source: ChartSource): Swimlanes {
   const focusMs = (focus?.kind === 'ok' ? focus.until : focus?.from)?.ms ?? window.focusMs;
   const chosen = chooseFaults(source.faults, { fromMs, untilMs, focusMs });
   const faults = chosen.drawn.map((fault) => faultSpan(fault, events, untilMs));
-  const names = marks.map(({ op, lane }) => lane ?? history.nodeOf(op) ?? `process ${history.processAt(op)}`);
+  const names = marks.map(
+    ({ op, lane }) => lane ?? recipientOf(history, op) ?? `process ${history.processAt(op)}`,
+  );
   const lanes: Lane[] = [
     { name: 'faults', spans: faults, faults: [] },
     ...[...new Set(names)].sort(naturalOrder).map((name) => ({

@@ -25,7 +25,7 @@ export interface ChecksSource {
 export function checksOf(source: ChecksSource) {
   const { result } = source;
   return result.results.map((check) => ({
-    checker: check.checker,
+    checker: check.label ?? check.checker,
     verdict: verdictLabel(check.valid),
     summary: clip(check.summary, SUMMARY_CHARS_MAX),
     stats: Object.entries(check.stats ?? {}).map(([name, value]) => ({ name, value: plainText(value) })),

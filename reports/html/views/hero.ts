@@ -121,7 +121,8 @@ function reasonsBesideAnomalies({ causes, reasons, results }: RunResult): string
 
 /** `Duplicated element (12 found by the total-queue check)` */
 function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | undefined): string[] {
-  if (check.anomalies.length === 0) return [`${check.summary} (found by the ${check.checker} check)`];
+  if (check.anomalies.length === 0)
+    return [`${check.summary} (found by the ${check.label ?? check.checker} check)`];
   const types = new Set(bySeverity(check.anomalies.filter((each) => each !== cause)).map(({ type }) => type));
   if (check.checker === lead.checker) types.delete(lead.type);
   return [...types].map((type) => {
@@ -132,7 +133,7 @@ function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | unde
       check.checker === STATE_INVARIANTS
         ? check.anomalies.find((each) => each.type === type)!.message
         : typeHeadline(type);
-    return `${what} (${total} found by the ${check.checker} check)`;
+    return `${what} (${total} found by the ${check.label ?? check.checker} check)`;
   });
 }
 
@@ -184,7 +185,7 @@ function whatOfFile({ file }: HistorySource, { provenance }: RunResult) {
 
 function checkLine(check: CheckResult) {
   return {
-    checker: check.checker,
+    checker: check.label ?? check.checker,
     verdict: verdictLabel(check.valid),
     summary: clip(check.summary, SENTENCE_CHARS_MAX),
   };

@@ -1,5 +1,5 @@
 /** The step viewer of the shrunk run: the list, and the details of each step. */
-import { type Cause, splitParameters } from '../../../src/index.ts';
+import { type Cause, splitParameters, symbolLegend } from '../../../src/index.ts';
 import { scriptData } from '../compose.ts';
 import { clip, countText, plural } from '../format.ts';
 
@@ -25,6 +25,9 @@ export function stepsView({ steps, frames, addresses, omitted, limits }: RunStep
     folded: foldedCount === 0 ? null : plural(foldedCount, 'folded step'),
     omitted: omitted === 0 ? null : plural(omitted, 'more step'),
     addresses: addresses.map(({ node, address }) => `${node} is ${address}`).join(', '),
+    symbols: symbolLegend(steps.map(({ title, body, response }) => [title, body, response].join(' '))).join(
+      ' ',
+    ),
     data: scriptData({ details: steps.map((step) => detailsOf(step, frames.length)), frames }),
   };
 }

@@ -3,7 +3,7 @@
  * bytes an operation, so that twenty thousand of them load at once from a file on disk.
  */
 import type { History, LogLine, NodeSpan, RunResult } from '../../../src/index.ts';
-import { NONE, NS_PER_MS, NS_PER_US, nodeIds } from '../../../src/index.ts';
+import { NONE, NS_PER_MS, NS_PER_US, nodeIds, recipientOf } from '../../../src/index.ts';
 import { argumentAndResult, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { type Lanes, lanesOf } from './lanes.ts';
@@ -100,7 +100,7 @@ function nodesOf(source: TimelineSource, lanes: Lanes, ops: readonly number[]) {
   const { scenario } = result;
   const isKnown = lanes.noun === 'thread';
   const own = isKnown ? (scenario.nodeNames ?? nodeIds(scenario.nodes)) : [];
-  const serving = new Set(ops.flatMap((op) => history.nodeOf(op) ?? []));
+  const serving = new Set(ops.flatMap((op) => recipientOf(history, op) ?? []));
   const nodes = [...new Set([...own, ...serving, ...logs.map(({ node }) => node)])].slice(0, NODES_MAX);
   const nodeOf = (name: string) => nodes.indexOf(name);
   const lines = sampleLogs(logs, witnesses[0]?.window ?? null).filter(({ node }) => nodeOf(node) >= 0);
@@ -158,7 +158,7 @@ function columnsOf(chosen: readonly number[], { history, texts, laneOf }: Encodi
 }
 
 function nodeText(history: History, op: number): string | null {
-  const node = history.nodeOf(op);
+  const node = recipientOf(history, op);
   return node === undefined ? null : plainText(node);
 }
 

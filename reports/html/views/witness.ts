@@ -16,6 +16,7 @@ import {
   NONE,
   NS_PER_MS,
   type OpExchange,
+  recipientOf,
 } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import {
@@ -137,7 +138,9 @@ export function witnessOf(
   const others = invocationsOf([...related.keys()], history).filter((op) => !invocations.includes(op));
   const table = rowsOf(shown, others, { anomaly, history, summaries, related });
   const rows = table.filter(({ role }) => role === null);
-  const nodes = [...new Set(invocations.flatMap((op) => history.nodeOf(op) ?? []))].map(plainText).sort();
+  const nodes = [...new Set(invocations.flatMap((op) => recipientOf(history, op) ?? []))]
+    .map(plainText)
+    .sort();
   const { count, isLowerBound } = anomalyCount(check, anomaly.type);
   const nodeEnd = nodeEndOf(anomaly, { faults, logs });
   const trails = nodeEnd === null ? trailsOf(anomaly, logs) : [];
@@ -149,7 +152,7 @@ export function witnessOf(
   const hasLanes =
     window !== null && invocations.length > 0 && pictures.every(({ cycle }) => cycle.length === 0);
   return {
-    checker: check.checker,
+    checker: check.label ?? check.checker,
     type: anomaly.type,
     severity: anomalyTraits(anomaly).severity,
     origin: anomalyOrigin(anomaly),
@@ -239,7 +242,7 @@ function rowsOf(own: readonly number[], others: readonly number[], source: RowSo
       role: own.includes(index) ? null : (related.get(index) ?? 'related'),
       index,
       process: String(history.processAt(index)),
-      node: history.nodeOf(index) === undefined ? null : plainText(history.nodeOf(index)),
+      node: recipientOf(history, index) === undefined ? null : plainText(recipientOf(history, index)),
       label: labels.get(index) ?? null,
       text: summaries?.get(index) ?? opText(history, index),
       otherKey: key === undefined || key === anomaly.key ? null : plainText(key),

@@ -16,9 +16,10 @@ export function boundedExchanges(given: unknown): OpExchange[] | undefined {
   const exchanges = given
     .filter((each) => typeof each?.request === 'string' && typeof each.response === 'string')
     .slice(-EXCHANGES_PER_OP_MAX)
-    .map(({ request, response }) => ({
+    .map(({ request, response, node }) => ({
       request: clippedToFit(request, EXCHANGE_CHARS_MAX),
       response: clippedToFit(response, EXCHANGE_CHARS_MAX),
+      ...(typeof node === 'string' && { node: clippedToFit(node, EXCHANGE_CHARS_MAX) }),
     }));
   return exchanges.length === 0 ? undefined : exchanges;
 }

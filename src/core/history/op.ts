@@ -28,6 +28,8 @@ export interface Invocation {
 export interface OpExchange {
   readonly request: string;
   readonly response: string;
+  /** The node that received the request, if the client bypassed its own node. */
+  readonly node?: string;
 }
 
 /** How an invocation ended. `error` is a code of `core/errors.ts`; with `fail` it must be a definite one. */

@@ -1,6 +1,7 @@
 /** How anomalies are ranked, counted and attributed to nodes, the same way in every output. */
 
 import type { History } from '../history/history.ts';
+import { recipientOf } from '../history/recipient.ts';
 import { type AnomalyTable, anomalyTraits, SEVERITIES } from './anomaly-traits.ts';
 import type { Anomaly, CheckResult, ServedOp, WitnessExchange } from './verdict.ts';
 
@@ -68,7 +69,7 @@ export function withServingNodes(result: CheckResult, history: History): CheckRe
     // A user's checker may name anything.
     const ops = (anomaly.ops ?? []).filter((op) => Number.isInteger(op) && op >= 0 && op < history.length);
     const servedBy = ops.slice(-SERVED_MAX).flatMap((op): ServedOp[] => {
-      const node = history.nodeOf(op);
+      const node = recipientOf(history, op);
       return node === undefined ? [] : [{ op, process: history.processAt(op), f: history.fAt(op), node }];
     });
     const exchanges = witnessExchanges(anomaly, history);

@@ -133,6 +133,8 @@ export interface Examined {
 /** What one checker found. */
 export interface CheckResult {
   readonly checker: string;
+  /** Shown in place of `checker`, if an option has changed the property that this name states. */
+  readonly label?: string;
   readonly valid: Verdict;
   /** One sentence: what was found, or why it is unknown. */
   readonly summary: string;

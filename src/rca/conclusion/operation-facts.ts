@@ -1,5 +1,7 @@
 /** What the operations of a witness add to a conclusion. */
+
 import { type History, NONE } from '../../core/history/history.ts';
+import { recipientOf } from '../../core/history/recipient.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
@@ -74,7 +76,7 @@ export function lastResponse(input: ConclusionInput, scope: Scope): LastResponse
   const { history, anomaly, messages = [] } = input;
   const op = scope.ops.findLast((each) => history.outcomeOf(each) !== 'info');
   if (op === undefined || isLiveness(anomaly) || endMsOf(history, op) !== scope.untilMs) return undefined;
-  const node = history.nodeOf(op);
+  const node = recipientOf(history, op);
   if (node === undefined || history.outcomeOf(op) !== 'ok') return undefined;
   const [fromNs, untilNs] = [history.timeNsAt(op), history.timeNsAt(history.pairOf(op))];
   const hasContact = messages.some(

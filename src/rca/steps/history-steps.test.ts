@@ -85,3 +85,13 @@ it.each([
   const messages = [...polls, sent('n2', order)];
   expect(new HistorySteps({ history, orders: [9, 30], messages, ...rest }).steps()[1].notes).toEqual(notes);
 });
+
+it("an operation that polls another node than its client's own is shown with that node", () => {
+  const history = History.of(
+    ['invoke', 'ok'].map((type) => ({ timeNs: 0, type, process: 0, f: 'read', node: 'api' })),
+  );
+  const messages = [1, 2].map((order) => ({ from: 'client', to: 'db', operation: 0, order }));
+  const rest = { nodes: ['api', 'db'], witness: new Set(), stops: [] };
+  const steps = new HistorySteps({ history, orders: [0, 3], messages, ...rest }).steps();
+  expect(steps.map(({ lanes }) => lanes.join(' → '))).toEqual(['process 0 → db', 'db → process 0']);
+});

@@ -1,6 +1,8 @@
 /** The steps of the history: faults, and client operations with the requests that carried them. */
+
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { type History, NONE } from '../../core/history/history.ts';
+import { recipientOf } from '../../core/history/recipient.ts';
 import { invocationTextAt, processLane } from '../lamport-diagram.ts';
 import { valueText } from '../plain-text.ts';
 import { at, type Draft } from './draft.ts';
@@ -88,8 +90,8 @@ export class HistorySteps {
     const { history, witness } = this.#input;
     const completion = history.pairOf(index);
     const requests = this.#requests.get(index) ?? [];
-    const node =
-      requests.length === 1 ? requests[0]!.to : history.nodeOf(completion === NONE ? index : completion);
+    const hasOneRecipient = new Set(requests.map(({ to }) => to)).size === 1;
+    const node = hasOneRecipient ? requests[0]!.to : recipientOf(history, index);
     const lanes = [processLane(history.processAt(index)), ...(node === undefined ? [] : [node])];
     const title = invocationTextAt(history, index, valueText);
     const common = {

@@ -76,3 +76,12 @@ it("counts a client's polls until the response changes", () => {
     '2 more steps are folded; see the report.',
   ]);
 });
+
+it.each([
+  ['jobs·3', ['  · stands for unprintable bytes.']],
+  ['a ⏎ b', ['  ⏎ stands for a line break.']],
+  ['EVALSHA {SET a} 1 a', ['  A Lua script is shown as the commands in its source, in braces.']],
+  ['jobs', []],
+])('explains the symbols in %s', (body, legend) => {
+  expect(linesOf([message({ body })]).slice(1)).toEqual(legend);
+});

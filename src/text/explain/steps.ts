@@ -1,5 +1,5 @@
 /** The steps of the shrunk run as console text. */
-import { isCited, type RunSteps, type Step, splitParameters } from '../../views/steps.ts';
+import { isCited, type RunSteps, type Step, splitParameters, symbolLegend } from '../../views/steps.ts';
 import { moment, plural } from '../format.ts';
 import { sourceText } from './source-text.ts';
 import { type StepRow, selectedRows } from './step-selection.ts';
@@ -42,6 +42,7 @@ export function runStepLines(
     rows.some(({ step }) => isCited(step)) && '> marks the steps that the conclusion cites.',
     folded > 0 && `${plural(folded, 'more step')} ${folded === 1 ? 'is' : 'are'} folded; see ${report}.`,
     name && `${name} stands for that node's IP address.`,
+    ...symbolLegend(lines),
   ].filter(Boolean);
   return [
     ...lines,

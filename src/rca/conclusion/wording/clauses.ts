@@ -3,6 +3,7 @@
 import { type FaultKind, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import { firstHitOf } from '../../../core/faults/protocol-step.ts';
 import type { History } from '../../../core/history/history.ts';
+import { recipientOf } from '../../../core/history/recipient.ts';
 import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
@@ -79,7 +80,8 @@ function abridged(json: string): string {
 /** "Later" suggests that a fault undid an operation, which only a crash of its node can have done. */
 function isUnrelated(fact: Fact, previous: Fact | undefined, { history, anomaly }: ConclusionInput): boolean {
   if (fact.kind !== 'fault' || previous?.kind !== 'operation') return false;
-  const isOnNode = fact.record.effectCount > 0 && fact.victims.includes(history.nodeOf(previous.op) ?? '');
+  const isOnNode =
+    fact.record.effectCount > 0 && fact.victims.includes(recipientOf(history, previous.op) ?? '');
   return (
     !isOnNode || !isFaultOfKind(fact.record, ...CRASHES) || anomalyTraits(anomaly).severity === 'duplication'
   );
@@ -119,7 +121,7 @@ function completionText(
     const what = `${isRetried ? 'the retried ' : ''}${operationText(history, op)}`;
     // A comma keeps a key and a duration apart: "on key 0, 21 ms later".
     const comma = history.keyAt(op) !== undefined && /^\d/.test(when) ? ',' : '';
-    const node = history.nodeOf(op) ?? 'the system';
+    const node = recipientOf(history, op) ?? 'the system';
     // The history has the time of a response's arrival, and its sender may have crashed before that.
     const hasCrashed = faults.some(
       (fault) =>
@@ -139,7 +141,7 @@ function completionText(
 }
 
 function servedText(history: History, op: number): string {
-  const node = history.nodeOf(op);
+  const node = recipientOf(history, op);
   return `${operationText(history, op)}${node === undefined ? '' : ` at ${node}`}`;
 }
 
