@@ -6,7 +6,8 @@ import { diagnosticOf, stackOf } from '../../text/error.ts';
 import { Interrupt } from '../interrupt.ts';
 import type { Parser } from '../invocation.ts';
 import { Terminal } from '../terminal.ts';
-import type { Assignment, ChildMessage } from './protocol.ts';
+import { throttlingProgress } from './progress-throttle.ts';
+import type { Assignment } from './protocol.ts';
 
 /** Runs the command for the assigned history, and ends the process. */
 export async function runAssignment(
@@ -15,7 +16,7 @@ export async function runAssignment(
   parse: Parser,
 ): Promise<never> {
   // Writes are synchronous, because a check does not yield to the event loop before it runs out of memory.
-  const send = (message: ChildMessage): void => writeFileSync(messageFd, `${JSON.stringify(message)}\n`);
+  const send = throttlingProgress((message) => writeFileSync(messageFd, `${JSON.stringify(message)}\n`));
   const relayed = (stream: 'stdout' | 'stderr', isTTY: boolean): NodeJS.WriteStream => {
     const write = (chunk: Buffer, _encoding: string, done: () => void): void => {
       send({ type: 'output', stream, text: chunk.toString() });
