@@ -75,6 +75,14 @@ describe('the page of an invalid run', () => {
     expect(first! < second! && second! < third!).toBe(true);
   });
 
+  it("names a check by its label, and does not list the witness's anomaly as a further one", async () => {
+    const run = sampleRun({ valid: false, opCount: 300 });
+    const results = run.result.results.map((check) => ({ ...check, label: 'weaker' }));
+    const text = await html.render({ ...run, result: { ...run.result, results } });
+    expect(text).toContain('found by weaker');
+    expect(text).not.toContain('found by the weaker check');
+  });
+
   it('suggests the next command for a stored run, and collapses everything but the anomaly', async () => {
     const text = await html.render({ ...sampleRun({ valid: false, opCount: 300 }), dir: 'runs/my run' });
     expect(text.replaceAll(/<[^>]*>/g, '')).toContain(

@@ -121,10 +121,10 @@ function reasonsBesideAnomalies({ causes, reasons, results }: RunResult): string
 
 /** `Duplicated element (12 found by the total-queue check)` */
 function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | undefined): string[] {
-  if (check.anomalies.length === 0)
-    return [`${check.summary} (found by the ${check.label ?? check.checker} check)`];
+  const shownName = check.label ?? check.checker;
+  if (check.anomalies.length === 0) return [`${check.summary} (found by the ${shownName} check)`];
   const types = new Set(bySeverity(check.anomalies.filter((each) => each !== cause)).map(({ type }) => type));
-  if (check.checker === lead.checker) types.delete(lead.type);
+  if (shownName === lead.checker) types.delete(lead.type);
   return [...types].map((type) => {
     const { count, isLowerBound } = anomalyCount(check, type);
     const total = `${isLowerBound ? 'at least ' : ''}${countText(count)}`;
@@ -133,7 +133,7 @@ function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | unde
       check.checker === STATE_INVARIANTS
         ? check.anomalies.find((each) => each.type === type)!.message
         : typeHeadline(type);
-    return `${what} (${total} found by the ${check.label ?? check.checker} check)`;
+    return `${what} (${total} found by the ${shownName} check)`;
   });
 }
 

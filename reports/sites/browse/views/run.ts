@@ -32,9 +32,9 @@ export function runView(page: Extract<SitePage, { kind: 'run' }>, links: Links) 
     report: run.hasReport ? links.file(run, 'report.html') : null,
     command: commandView(run),
     figures: run.valid === null ? [] : metricsOf(page),
-    checks: (result?.results ?? []).map(({ checker, valid, summary }) => ({
+    checks: (result?.results ?? []).map(({ checker, label, valid, summary }) => ({
       verdict: verdictLabel(valid),
-      checker,
+      checker: label ?? checker,
       summary,
     })),
     reasons: otherReasons(result),
