@@ -46,6 +46,16 @@ export interface Section {
   readonly steps: readonly Step[];
 }
 
+/** A page of the manual. All its figures are from one commit on one machine. */
+export interface Page {
+  /** The name that selects all sections of the page on the command line. */
+  readonly name: string;
+  readonly file: string;
+  readonly title: string;
+  readonly introduction: string;
+  readonly sections: readonly Section[];
+}
+
 type Values = Readonly<Record<string, number | string | null>>;
 
 const PLACEHOLDER = /\{(\w+)\}/g;

@@ -1,4 +1,4 @@
-/** `npm run performance`: runs the benchmarks that have no result yet, and writes the page. */
+/** `npm run performance`: runs the benchmarks that have no result yet, and writes the pages. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -7,15 +7,15 @@ import { BadInputError, messageOf } from '../../src/core/errors.ts';
 import { unknownName } from '../../src/core/nearest.ts';
 import { displayPath, plural } from '../../src/text/format.ts';
 import { DIST, PROJECT } from '../paths.ts';
-import { type Section, type Step, stepCommand } from './figure.ts';
+import { type Page, type Section, type Step, stepCommand } from './figure.ts';
 import { type BenchHost, Measurement } from './measurement.ts';
-import { currentOrigin, PAGE } from './origin.ts';
+import { currentOrigin } from './origin.ts';
 import { performancePage } from './page.ts';
-import { SECTIONS } from './sections.ts';
+import { PAGES, SECTIONS } from './pages.ts';
 
-const USAGE = `usage: npm run performance -- [SECTION...] [options]
+const USAGE = `usage: npm run performance -- [PAGE | SECTION]... [options]
   --plan   measure nothing; list the sections with their estimated times
-  --write  replace ${PAGE} even if some figures are not measured`;
+  --write  replace a page even if some of its figures are not measured`;
 
 interface Options {
   readonly sections: readonly Section[];
@@ -40,10 +40,12 @@ function parseOptions(): Options {
       allowPositionals: true,
       options: { plan: flag, write: flag },
     });
-    const names = SECTIONS.map(({ name }) => name);
+    const names = [...PAGES, ...SECTIONS].map(({ name }) => name);
     const unknown = positionals.find((name) => !names.includes(name));
-    if (unknown !== undefined) throw new Error(unknownName('section', unknown, names));
-    const sections = SECTIONS.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
+    if (unknown !== undefined) throw new Error(unknownName('page or section', unknown, names));
+    const isNamed = ({ name }: Page | Section): boolean =>
+      positionals.length === 0 || positionals.includes(name);
+    const sections = PAGES.flatMap((page) => (isNamed(page) ? page.sections : page.sections.filter(isNamed)));
     return { ...values, sections };
   } catch (thrown) {
     throw new BadInputError('bad-option', `${messageOf(thrown)}\n${USAGE}`);
@@ -71,11 +73,17 @@ async function main({ sections, plan, write }: Options): Promise<void> {
   for (const problem of problems) console.error(`NOT MEASURED: ${problem}`);
   if (problems.length > 0) process.exitCode = 1;
 
-  const isComplete = measurement.pending(SECTIONS.flatMap(({ steps }) => steps)).length === 0;
-  const isDraft = !write && (plan || !isComplete);
-  const file = isDraft ? path.join(measurement.directory, 'performance.md') : path.join(PROJECT, PAGE);
-  writeFileSync(file, performancePage(SECTIONS, measurement));
-  console.log(`Wrote ${displayPath(file)}${isDraft ? `; --write replaces ${PAGE} with this draft` : ''}`);
+  for (const page of PAGES.filter((each) => each.sections.some((section) => sections.includes(section)))) {
+    const isComplete = measurement.pending(page.sections.flatMap(({ steps }) => steps)).length === 0;
+    const isDraft = !write && (plan || !isComplete);
+    const file = isDraft
+      ? path.join(measurement.directory, path.basename(page.file))
+      : path.join(PROJECT, page.file);
+    writeFileSync(file, performancePage(page, measurement));
+    console.log(
+      `Wrote ${displayPath(file)}${isDraft ? `; --write replaces ${page.file} with this draft` : ''}`,
+    );
+  }
 }
 
 try {

@@ -4,7 +4,8 @@ import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { git } from '../../src/engine/bisect/repository.ts';
 import { Measurement } from './measurement.ts';
-import { currentOrigin, PAGE } from './origin.ts';
+import { currentOrigin } from './origin.ts';
+import { PAGES } from './pages.ts';
 
 const ORIGIN = { commit: '0123abcd', machine: 'a CPU', host: 'one' };
 const ROWS = [{ what: 'writes', figures: { perS: 5 } }];
@@ -94,10 +95,11 @@ it("passes on where the inputs are, but not the caller's budgets", async () => {
 it.each(['tracked.ts', 'untracked.ts'])('rejects a change of %s, but not of the page', async (file) => {
   const write = (name, text) => writeFileSync(path.join(directory, name), text);
   mkdirSync(path.join(directory, 'docs'));
-  for (const name of [PAGE, 'tracked.ts']) write(name, 'old');
+  const pages = PAGES.map(({ file }) => file);
+  for (const name of [...pages, 'tracked.ts']) write(name, 'old');
   for (const args of ['init', 'add .', '-c user.name=a -c user.email=a@localhost commit --no-gpg-sign -m a'])
     await git(directory, args.split(' '));
-  write(PAGE, 'new');
+  for (const name of pages) write(name, 'new');
   expect((await currentOrigin(directory)).commit).toBe(
     (await git(directory, ['rev-parse', 'HEAD'])).slice(0, 8),
   );

@@ -3,8 +3,7 @@ import os from 'node:os';
 import { BadInputError } from '../../src/core/errors.ts';
 import { git } from '../../src/engine/bisect/repository.ts';
 import { plural } from '../../src/text/format.ts';
-
-export const PAGE = 'docs/performance.md';
+import { PAGES } from './pages.ts';
 
 export interface Origin {
   readonly commit: string;
@@ -13,15 +12,16 @@ export interface Origin {
   readonly host: string;
 }
 
-/** Rejects a tree with changes. The page itself may differ, because the command writes it. */
+/** Rejects a tree with changes. The pages may differ, because the command writes them. */
 export async function currentOrigin(root: string): Promise<Origin> {
   // An untracked file counts, because plug-ins are discovered by directory.
   const status = await git(root, ['status', '--porcelain', '--untracked-files=all']);
-  const changes = status.split('\n').filter((line) => line !== '' && line.slice(3) !== PAGE);
+  const isPage = (line: string): boolean => PAGES.some(({ file }) => file === line.slice(3));
+  const changes = status.split('\n').filter((line) => line !== '' && !isPage(line));
   if (changes.length > 0)
     throw new BadInputError(
       'dirty-tree',
-      `the page describes one commit, so commit or remove these changes:\n${changes.join('\n')}`,
+      `a page describes one commit, so commit or remove these changes:\n${changes.join('\n')}`,
     );
   const machine = [
     os.cpus()[0]?.model ?? os.arch(),

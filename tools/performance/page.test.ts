@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { PROJECT } from '../paths.ts';
 import { missingValues, stepCommand } from './figure.ts';
 import { performancePage } from './page.ts';
-import { SECTIONS } from './sections.ts';
+import { PAGES, SECTIONS } from './pages.ts';
 
 const origin = { commit: '0123abcd', machine: 'a CPU, 2 cores', host: 'private-host' };
 const writes = {
@@ -20,7 +20,10 @@ const writes = {
 function render(rows, figure = writes) {
   const steps = [{ bench: 'raft', part: 'open-loop', minutes: 1, figures: [figure] }];
   const section = { name: 'stores', title: 'Stores', method: 'The method.', steps };
-  return performancePage([section], { origin, rows: () => rows });
+  return performancePage(
+    { title: 'Speed', introduction: 'The topic.', sections: [section] },
+    { origin, rows: () => rows },
+  );
 }
 
 const ours = (perS, p99Ms) => ({ what: 'ours', figures: { perS, p99Ms } });
@@ -59,6 +62,11 @@ it('names a section that is not measured, and keeps its heading', () => {
 it('omits the columns that a section does not use', () => {
   const page = render([ours(5)], { label: 'Writes', row: 'ours', text: '{perS}/s' });
   expect(page).toContain('| Case | Result |\n| --- | --- |\n| Writes | 5/s |\n');
+});
+
+it('gives each page and section a name of its own', () => {
+  const names = [...PAGES, ...SECTIONS].map(({ name }) => name);
+  expect(new Set(names).size).toBe(names.length);
 });
 
 it('declares each step once, with a benchmark that exists and a value to read', () => {

@@ -1,9 +1,10 @@
-/** Renders the performance page from the results of one measurement. */
+/** Renders a page from the results of one measurement. */
 import { markdownTable } from '../docs/marked-table.ts';
 import {
   type Figure,
   formatReading,
   goalOutcome,
+  type Page,
   type Section,
   type StoredRow,
   stepCommand,
@@ -48,12 +49,14 @@ function sectionBlocks(section: Section, results: Results): string[] {
   return [`## ${title}`, method, figureTable(section, results), commands];
 }
 
-export function performancePage(sections: readonly Section[], results: Results): string {
+export function performancePage(page: Page, results: Results): string {
+  const { sections } = page;
   const { commit, machine } = results.origin;
   const absent = sections.filter((section) => !hasResults(section, results)).map(({ title }) => `- ${title}`);
   const blocks = [
-    '# Performance',
+    `# ${page.title}`,
     '<!-- `npm run performance` writes this page. Its figures are declared in tools/performance. -->',
+    page.introduction,
     `All figures are from commit ${commit}, on one machine: ${machine}.\n` +
       '[Benchmarks](reference/benchmarks.md) has the full methods, and says how to repeat a measurement.',
     ...(absent.length === 0 ? [] : ['These sections are **not measured**:', absent.join('\n')]),
