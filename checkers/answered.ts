@@ -53,9 +53,8 @@ const plugin: CheckerPlugin = {
   name: NAME,
   summary: 'in a run without faults, few operations time out, and no function is always refused',
   anomalies: {
-    unanswered: 'More than a quarter of the operations of one function timed out without any fault.',
-    refused:
-      'Without any fault, every operation of one function failed as unavailable or malformed (with `strict`, for any reason).',
+    unanswered: `More than a quarter of the operations of one function, and at least ${SILENT_MIN}, timed out without any fault.`,
+    refused: `Without any fault, one function had at least ${REFUSED_MIN} operations, and all of them failed as unavailable or malformed. With \`strict\`, any error counts, and fewer operations may suffice.`,
   },
   create(options) {
     return answered(parseOptions(NAME, options, { strict: optional(FLAG, false) }));
