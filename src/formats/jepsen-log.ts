@@ -152,7 +152,7 @@ class Log {
       throw new LineError('no line up to here holds an operation: process, :type, :f and value');
     if (this.#failedCas > 0)
       this.#sink.note(
-        'a failed cas is taken to have had no effect; -o failObserves=true adds that it found another value',
+        'a failed cas is taken to have had no effect; only with -o failObserves=true must it have found another value',
       );
     if (this.#repeated > 0)
       this.#sink.note(`operations in the report after the run were skipped: ${this.#repeated}`);

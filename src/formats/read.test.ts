@@ -104,7 +104,7 @@ describe('the parsed history', () => {
       '2 info read null error timed-out',
     ]);
     expect(notes).toContain(
-      'a failed cas is taken to have had no effect; -o failObserves=true adds that it found another value',
+      'a failed cas is taken to have had no effect; only with -o failObserves=true must it have found another value',
     );
     expect(notes).toContain('lines without an operation were skipped: 1');
   });

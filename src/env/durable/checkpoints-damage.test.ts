@@ -64,6 +64,6 @@ describe('checkpoint corruption', () => {
   it('by a stale file is detected', () => {
     const other = written('word').files.get('state-000001')!;
     expect(other.length).toBe(files.get('state-000001')!.length);
-    expect(() => load(new Map(files).set('state-000001', other), kept)).toThrow(/is of another time/);
+    expect(() => load(new Map(files).set('state-000001', other), kept)).toThrow(/does not have the checksum/);
   });
 });

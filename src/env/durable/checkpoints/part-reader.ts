@@ -34,7 +34,7 @@ export class PartReader {
     if (length > 0)
       this.#disk.readPart(file, offset, length, (error, range) => this.#onRange(error, range, length));
     else if (this.#parts.sum === this.#from.sum) this.#done(null);
-    else this.#done(new CorruptFileError(`${file} is of another time than what is said of it`));
+    else this.#done(new CorruptFileError(`${file} does not have the checksum that was recorded for it`));
   }
 
   #onRange(error: DiskError | null, range: Uint8Array, length: number): void {
