@@ -265,6 +265,7 @@ async function askOwnCluster<T>(
     const advice = 'if the system has started, the address or a step of the description is the likely cause';
     throw new BadInputError('client-misfit', `${error.message}; ${advice}`, error);
   } finally {
-    await cluster.close();
+    // A server may write its files late, or only when it stops.
+    await Promise.resolve(cluster.close()).finally(() => guard?.saveChangedFiles());
   }
 }

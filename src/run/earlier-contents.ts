@@ -10,6 +10,7 @@ import { messageOf } from '../core/errors.ts';
 const MIB = 2 ** 20;
 const TOTAL_MIB_MAX = 64;
 const NAMED_MAX = 5;
+const INCOMPLETE = 'The copies are incomplete. Restoring only some files of a database can destroy it.';
 
 export class EarlierContents {
   readonly #directory: string;
@@ -59,7 +60,8 @@ export class EarlierContents {
       }
     }
     const summary = `The earlier contents of ${saved.length} files are saved in ${this.#copyDirectory}`;
-    return [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved)];
+    const warning = failed.length > 0 && this.#saved.size > 0 ? [INCOMPLETE] : [];
+    return [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved), ...warning];
   }
 
   #writeCopy(file: string): string {

@@ -48,6 +48,30 @@ it('saves a deleted file, and a database together with its write-ahead log', () 
   expect(notedCopies()).toEqual(['old a.json', 'old db', 'old db-wal']);
 });
 
+it('saves every changed file of a database, also a log and a file that the start has replaced', () => {
+  const names = ['store/a/CURRENT', 'store/b/CURRENT', 'store/a/1.log', 'store/a/MANIFEST', 'store/a/2.ldb'];
+  for (const name of names) write([name], name);
+  const guard = new UserFileGuard(directory, [], (text) => notes.push(text));
+  fs.rmSync(at('store/a/MANIFEST'));
+  guard.begin();
+  write(names.slice(0, 3), '');
+  expect(() => guard.check('client')).toThrow(
+    /1\.log is saved.*MANIFEST is saved.*use \{data\}\/store instead.*mayChange: \["store"\]/s,
+  );
+  fs.rmSync(at('store/a/2.ldb'));
+  guard.saveChangedFiles();
+  expect(notedCopies()).toEqual(['store/a/2.ldb']);
+});
+
+it('neither stops nor saves if only a log has changed', () => {
+  write(['server.log'], 'old');
+  const guard = startedGuard();
+  write(['server.log'], 'old and new');
+  guard.check('client');
+  guard.saveChangedFiles();
+  expect(fs.readdirSync(at('.tmp'))).toEqual([]);
+});
+
 it('leaves no copy if nothing has changed', () => {
   startedGuard().check('tests');
   expect(fs.readdirSync(at('.tmp'))).toEqual([]);
@@ -57,7 +81,7 @@ it('says which file was too large to save', () => {
   fs.truncateSync(at('a.json'), 65 * 2 ** 20);
   const guard = startedGuard();
   for (const name of ['a.json', 'db']) fs.writeFileSync(at(name), '');
-  expect(() => guard.check('tests')).toThrow(/a\.json is not saved.*64 MiB.*db is saved as/s);
+  expect(() => guard.check('tests')).toThrow(/a\.json is not saved.*64 MiB.*db is saved as.*incomplete/s);
 });
 
 it('saves hidden files without a stop, and ignores the declared directories of tools', () => {

@@ -1,7 +1,8 @@
 /**
  * On `local`, a server may open the developer's own database, such as `db.sqlite3` beside its source. The
  * check of the client then stops after the first request that changes such a file, and existing tests stop
- * after their first execution. The guard saves what the file held before.
+ * after their first execution. The guard saves what the file held before. A database may consist of many
+ * files, and a part of them is no database, so the guard then saves every other file that has changed too.
  *
  * A hidden file may be data (`.data/db.json`) or a tool's cache (`.eslintcache`). Its change gets a copy and
  * a note, and stops the run only if no copy can be saved.
@@ -22,7 +23,7 @@ const WAL_SUFFIX = /-wal$/;
 
 /** What each stage may have left in a file. */
 const LEFT_BEHIND = {
-  'set-up': 'faultline has not undone what "login" or "setUp" wrote there.',
+  'set-up': 'faultline has not undone what the server, "login" or "setUp" wrote there.',
   client: 'The check of the client may have left a test record there, which faultline does not remove.',
   start: 'Your tests have not run. faultline has not undone what the start of the server wrote there.',
   tests: 'faultline has not undone what your tests or the server wrote there.',
@@ -45,6 +46,8 @@ export class UserFileGuard {
   readonly #earlier: EarlierContents;
   readonly #changed = new Set<string>();
   readonly #versions = new Map<string, string | undefined>();
+  /** The version before the run of each file that has no copy yet, whether or not the file is guarded. */
+  readonly #unsaved = new Map<string, string | undefined>();
   /** A client may swallow the error, so every later check repeats it. */
   #stop: UserFileChanged | undefined;
 
@@ -75,17 +78,19 @@ export class UserFileGuard {
     const { visible, hidden } = versionsIn(directory);
     this.#hidden = new Set(hidden.keys());
     for (const file of [...visible.keys(), ...hidden.keys()]) {
-      if (LOG_OR_CACHE.test(path.relative(directory, file))) continue;
       // Even a read changes SQLite's shared memory.
       if (file.endsWith('-shm')) continue;
       if (allowed.some((each) => `${file}/`.startsWith(each))) continue;
       const stats = lstatSync(file, { throwIfNoEntry: false });
-      if (stats?.isFile() && !ownOutput.includes(identity(stats))) this.#guarded.set(file, identity(stats));
+      if (!stats?.isFile() || ownOutput.includes(identity(stats))) continue;
+      this.#unsaved.set(file, fileVersion(file));
+      if (!LOG_OR_CACHE.test(path.relative(directory, file))) this.#guarded.set(file, identity(stats));
     }
     const groups = [visible, hidden].map((each) =>
       [...each.keys()].filter((file) => this.#guarded.has(file)),
     );
-    this.#earlier = new EarlierContents(directory, groups);
+    const logsAndCaches = [...this.#unsaved.keys()].filter((file) => !this.#guarded.has(file));
+    this.#earlier = new EarlierContents(directory, [...groups, logsAndCaches]);
   }
 
   /** Call before the first request, because a server may save a write by replacing its file. */
@@ -105,7 +110,7 @@ export class UserFileGuard {
 
   /** Saves the earlier content of each newly changed file, and names the copies in notes. */
   saveChangedFiles(): void {
-    for (const line of this.#earlier.save(this.#newlyChanged())) this.#onNote(line);
+    for (const line of this.#save(this.#newlyChanged())) this.#onNote(line);
   }
 
   /** Throws `UserFileChanged` if a guarded file has changed, unless it is hidden and has a copy. */
@@ -113,15 +118,15 @@ export class UserFileGuard {
     if (this.#stop !== undefined) throw this.#stop;
     const changed = this.#newlyChanged();
     if (changed.length === 0) return;
-    const copyLines = this.#earlier.save(changed);
+    const copyLines = this.#save(changed);
     const file = changed.find((each) => !this.#hidden.has(each) || !this.#earlier.hasCopy(each));
     if (file === undefined) {
       for (const line of [...copyLines, HIDDEN_FILE_ADVICE]) this.#onNote(line);
       return;
     }
-    const name = path.relative(this.#directory, file);
+    const name = this.#dataName(file, changed);
     const change = fileVersion(file) === undefined ? 'was deleted' : 'has changed';
-    const serverAdvice = `use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`;
+    const serverAdvice = `use {data}/${path.basename(name)} instead; "prepare" can create or copy it.`;
     const advice =
       stage === 'tests'
         ? [
@@ -139,6 +144,26 @@ export class UserFileGuard {
     ];
     this.#stop = new UserFileChanged('client-misfit', lines.join('\n'));
     throw this.#stop;
+  }
+
+  /** Saves nothing until a guarded file has changed, so a log that only grows leaves no copy. */
+  #save(changed: readonly string[]): string[] {
+    if (this.#changed.size === 0) return [];
+    const others = [...this.#unsaved.keys()].filter((file) => fileVersion(file) !== this.#unsaved.get(file));
+    const files = [...changed, ...others].filter((file) => this.#unsaved.delete(file));
+    return this.#earlier.save(files);
+  }
+
+  /** If several files have changed together, their common subdirectory is the data. Otherwise the file is. */
+  #dataName(file: string, changed: readonly string[]): string {
+    const name = path.relative(this.#directory, file);
+    const others = changed
+      .filter((each) => each !== file && !WAL_SUFFIX.test(each) && !this.#hidden.has(each))
+      .map((each) => path.relative(this.#directory, each));
+    if (others.length === 0) return name;
+    for (let parent = path.dirname(name); parent !== '.'; parent = path.dirname(parent))
+      if (others.every((each) => each.startsWith(`${parent}/`))) return parent;
+    return name;
   }
 
   /** Looks at each file by its path, because a listing that is cut short cannot show a deletion. */
