@@ -154,13 +154,14 @@ const CHECKS = {
     (!prevented || actions.some((each) => each.kind === 'interrupted' && each.node === node)),
   loss: ({ what, newDirectory }, { losses = [] }) =>
     losses.some(
-      ({ isNameLost, after, revertedDirectory }) =>
+      ({ isNameLost, before, after, revertedDirectory }) =>
         ({
           write: true,
           'write-and-name': isNameLost,
           part: after?.length > 0,
           name: after === null,
           rename: isNameLost && after !== null,
+          deletion: before === null && after !== null,
         })[what] && (newDirectory ?? revertedDirectory) === revertedDirectory,
     ),
   expiry: ({ key, ttlMs, atMs }, own) =>

@@ -116,7 +116,7 @@ export type EventDetail =
   | {
       readonly kind: 'loss';
       readonly file: string;
-      readonly what: 'write' | 'part' | 'write-and-name' | 'name' | 'rename';
+      readonly what: 'write' | 'part' | 'write-and-name' | 'name' | 'rename' | 'deletion';
       readonly newDirectory?: string | undefined;
     }
   /** Redis removed a key although no client had asked for that. Without `ttlMs`, it may be an eviction. */

@@ -26,6 +26,7 @@ import { retained, stamped } from './stages/retention.ts';
 import { resumed } from './stages/stall.ts';
 import { truncated } from './stages/truncation.ts';
 import { unattributedRace } from './stages/unattributed-race.ts';
+import { undoneDeletion } from './stages/undone-deletion.ts';
 import { delivered, finished, handed } from './stages/work.ts';
 import { failingObserver, lastObserver, suspectsOf } from './suspects.ts';
 import { withTransactions } from './transactions.ts';
@@ -52,6 +53,7 @@ const STAGE_CHECKS: readonly ((journey: Journey) => Diagnosis | undefined)[] = [
   acknowledged,
   finished,
   durable,
+  undoneDeletion,
   restored,
   handed,
   retained,

@@ -359,6 +359,7 @@ function lossClause({ file, what, newDirectory }: EventOf<'loss'>): string {
     return `the write to ${file} was ${what === 'part' ? 'partly ' : ''}lost, because it was not synced`;
   const unsynced =
     newDirectory === undefined ? 'its directory' : `the parent of the new directory ${newDirectory}`;
+  if (what === 'deletion') return `${file} came back, because ${unsynced} was not synced`;
   if (what === 'write-and-name')
     return `the write to ${file} was lost, because neither the file nor ${unsynced} was synced`;
   return `${what === 'name' ? `${file} was gone` : `an older ${file} came back`}, because ${unsynced} was not synced`;

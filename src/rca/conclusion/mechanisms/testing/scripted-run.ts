@@ -204,7 +204,10 @@ export class ScriptedRun {
   /** `loss` has the file's content before and after. */
   cutPower(node, loss) {
     this.kill(node, { kind: 'killed', ending: { how: 'power' } });
-    const contents = loss && { before: Buffer.from(loss.before), after: Buffer.from(loss.after) };
+    const contents = loss && {
+      before: loss.before === null ? null : Buffer.from(loss.before),
+      after: Buffer.from(loss.after),
+    };
     this.add(node, { kind: 'power-loss', losses: loss ? [{ file: 1, ...loss, ...contents }] : [] });
   }
 
