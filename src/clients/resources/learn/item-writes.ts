@@ -7,7 +7,7 @@ import { extended, type Lab, lastResponse } from './lab.ts';
 export const SAVE_ETAG: Step = { save: { version: 'header:etag' } };
 
 /** The statuses with which a server asks for the record's version. */
-const VERSION_REQUIRED: readonly unknown[] = [409, 412, 428];
+export const VERSION_REQUIRED: readonly unknown[] = [409, 412, 428];
 
 export function itemPath(lab: Lab): string | undefined {
   return writablePath(lab.steps('read'));

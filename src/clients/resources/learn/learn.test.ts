@@ -274,6 +274,31 @@ it('names an unmarked field as the learned example does', async () => {
   expect(notes).toContain('no other was read back: code');
 });
 
+describe('a server that accepts an update only with a version', () => {
+  const read = { request: `GET ${PATH}/{id}`, save: { version: 'title' } };
+  const conditionalUpdate = {
+    request: `PATCH ${PATH}/{id}`,
+    headers: { 'x-seen': '{version}' },
+    json: '{changes}',
+  };
+  const notesAfter = async (status, given) => {
+    const isPlainUpdate = ({ method, headers }) => ['PATCH', 'PUT'].includes(method) && !headers['x-seen'];
+    const intercept = (request) => (isPlainUpdate(request) ? [status] : undefined);
+    return (await learnedFrom({ given, intercept })).notes;
+  };
+
+  it('gets the advice to describe a conditional update', async () => {
+    expect(await notesAfter(409, {})).toMatch(/updates are not tested.*describe it as "conditionalUpdate"/);
+  });
+
+  it('is not said to be untested once that update is described', async () => {
+    expect(await notesAfter(409, { read, conditionalUpdate })).not.toContain('tested');
+    expect(await notesAfter(400, { read, conditionalUpdate })).toContain(
+      'only conditional updates are tested',
+    );
+  });
+});
+
 it('says what it means that the server applies an update with an old version', async () => {
   const given = {
     read: { request: `GET ${PATH}/{id}`, save: { version: 'title' } },

@@ -5,7 +5,7 @@ import { placeholdersIn } from '../../template.ts';
 import type { ResourceAttempt } from '../resource.ts';
 import { HEADERS, UNSUPPORTED, UPDATE_METHODS } from './conventions.ts';
 import { markPlaces } from './identity.ts';
-import { itemPath, versionedSteps } from './item-writes.ts';
+import { itemPath, VERSION_REQUIRED, versionedSteps } from './item-writes.ts';
 import { dotted, leavesIn, partAt } from './json-search.ts';
 import { described, extended, type Lab, lacksBody, lastResponse, type Specimen } from './lab.ts';
 import type { BodyFormat } from './layout.ts';
@@ -86,10 +86,16 @@ function learnNoUpdate(lab: Lab, trials: readonly Trial[]): void {
     );
   lab.learn({ update: false });
   const cause = reason ? `no PATCH, PUT or POST changed a field${reason}` : 'no request for them is known';
-  lab.note(
-    `updates are not tested, because ${cause}; ` +
-      `if records can change, put a changeable field into the example, or ${operationAdvice(lab, 'update')}`,
-  );
+  const isVersionRequired = VERSION_REQUIRED.includes(attempts[0] && lastResponse(attempts[0])?.status);
+  if (!lacksBody(lab.steps('conditionalUpdate'))) {
+    if (!isVersionRequired)
+      lab.note(`only conditional updates are tested, because without a version, ${cause}`);
+    return;
+  }
+  const advice = isVersionRequired
+    ? 'if an update must name the version of its record, describe it as "conditionalUpdate"; otherwise '
+    : 'if records can change, put a changeable field into the example, or ';
+  lab.note(`updates are not tested, because ${cause}; ${advice}${operationAdvice(lab, 'update')}`);
 }
 
 function fieldsWith({ effects }: Trial, ...wanted: Effect[]): string[] {
