@@ -60,7 +60,7 @@ export async function suite(request: SuiteRequest, context: Context): Promise<Fi
       await checkpoints.settled();
     }
     const interrupted = context.signal.aborted || errors.length > 0;
-    return await finish({ ...state(), interrupted }, context);
+    return await finish({ ...state(), interrupted, failFast: request.failFast }, context);
   } finally {
     store.close();
   }

@@ -41,7 +41,10 @@ export interface CellVerdict extends Counted {
   /** A seed with only acknowledged failures counts as valid. */
   readonly valid: Verdict;
   readonly reason: string | null;
-  /** The seed behind the reason. If only the seeds together lack something, any of them shows it. */
+  /**
+   * The seed behind the reason. If only the seeds together lack something, any of them shows it. No seed
+   * shows that further seeds are missing.
+   */
   readonly witness: UnitLine | undefined;
   /** It ran fewer seeds than planned, because so many had known failures. */
   readonly isCutShort: boolean;
@@ -72,12 +75,12 @@ export function cellVerdicts(stored: StoredResults, interrupted: boolean): CellV
       // A regression replays one stored run, which cannot be expected to meet every assertion.
       ...(!cell.isRegression && { campaign }),
     });
+    const isUnfinished = !isCutShort && valid === 'unknown' && lines.length < (planned ?? 1);
     const witness =
       results.find(isInvalid) ??
       lines.find(isError) ??
       results.find((each) => each.valid === 'unknown' && !skippedSeeds.includes(each.seed)) ??
-      results[0];
-    const isUnfinished = !isCutShort && valid === 'unknown' && lines.length < (planned ?? 1);
+      (isUnfinished ? undefined : results[0]);
     return { cell, lines, valid, reason: reasons[0] ?? null, witness, isCutShort, isUnfinished };
   });
 }

@@ -251,6 +251,50 @@ it('blames the budget for a cell without seeds, unless the suite was stopped', (
   expect(warningsIf(true)).toEqual([]);
 });
 
+describe('a cell whose seeds have passed, but are too few', () => {
+  const short = { ...CELL, id: 'short', seeds: 3 };
+  const head = {
+    name: 'nightly',
+    night: 'n1',
+    shard: null,
+    cells: [CELL, short],
+    provenance: { startedAt: '2026-01-01' },
+  };
+  const passed = {
+    cell: 'short',
+    place: 0,
+    seed: 0,
+    valid: true,
+    idleNemeses: [],
+    reasons: [],
+    anomalies: [],
+    figures: {},
+    scenario: { workload: 'register', nemeses: [] },
+    counts: { invoked: 1, ok: 1, fail: 0, info: 0 },
+    faultCount: 0,
+    durationMs: 1,
+    reproduce: 'test --seed 0',
+  };
+  const outcomeIf = (failFast) =>
+    outcomeOf(
+      { head, dir: 'out', lines: [passed], triage: mergeTriage([fails()]) },
+      { previous: null, records: [], errors: [], interrupted: false, failFast },
+    );
+
+  it('offers no passing seed as its reproduction', () => {
+    expect(outcomeIf(false).cells[1]).toMatchObject({
+      reason: '1 of 3 seeds finished',
+      reproduce: null,
+      report: null,
+    });
+  });
+
+  it('blames the budget beside a failure, unless that failure may have stopped the suite', () => {
+    expect(outcomeIf(false).warnings).toEqual([expect.stringContaining('the budget ran out')]);
+    expect(outcomeIf(true).warnings).toEqual([]);
+  });
+});
+
 describe('an acknowledgement', () => {
   const START = [
     ['a1', fails(), 'later'],

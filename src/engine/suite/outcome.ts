@@ -68,10 +68,12 @@ export interface Circumstances {
   readonly interrupted: boolean;
   /** The seeds had their whole budget, so an interrupt does not affect the verdicts of the cells. */
   readonly isExplored?: boolean;
+  /** False if the suite is known to have continued after a failure. Merged shards do not record that. */
+  readonly failFast?: boolean;
 }
 
 export function outcomeOf(given: SuiteResults, circumstances: Circumstances): SuiteOutcome {
-  const { previous, records, errors, interrupted, isExplored = false } = circumstances;
+  const { previous, records, errors, interrupted, isExplored = false, failFast = true } = circumstances;
   const { acknowledged: written = [] } = given.head;
   const head = { ...given.head, acknowledged: inForce(written, previous?.history.failures ?? []) };
   const stored = { head, dir: given.dir, lines: given.lines, triage: given.triage };
@@ -100,9 +102,10 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   const { counts, faults, ownMs } = totalsOf(results);
   const { slowestRecovery } = mergedRecoveryNotes(cells);
   const probes = probesOfAll(results);
-  // Or it may have been, by `fail-fast`.
   const wasStopped =
-    interrupted || errors.length > 0 || failures.some(({ acknowledged }) => acknowledged === null);
+    interrupted ||
+    errors.length > 0 ||
+    (failFast && failures.some(({ acknowledged }) => acknowledged === null));
   const rank = (each: SuiteFailure) =>
     each.acknowledged !== null ? 3 : each.isNew ? 0 : isNews(each) ? 1 : 2;
   return {
