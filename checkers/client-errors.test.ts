@@ -11,7 +11,7 @@ const thrown = (message) => ({ type: 'info', error: 'client-error', message });
 function historyOf(completions) {
   return History.of(
     completions.flatMap((completion, i) => [
-      { type: 'invoke', process: i, f: 'read', value: null, timeNs: i * 1e9 },
+      { type: 'invoke', process: i, f: completion.f ?? 'read', value: null, timeNs: i * 1e9 },
       { process: i, f: 'read', value: null, timeNs: i * 1e9 + 1e6, ...completion },
     ]),
   );
@@ -73,6 +73,16 @@ it('says why it passes despite errors', () => {
   );
   expect(summaryOf([...declared, thrown('boom')])).toContain('reported all but 1 with a known error code');
   expect(summaryOf([thrown('boom')])).toContain('too few to fail this check: 1 × boom');
+});
+
+it('names the functions of two groups that have the same message', () => {
+  const errors = [
+    { type: 'fail', error: 'unavailable', message: 'no database' },
+    { f: 'write', ...thrown('no database') },
+  ];
+  const { summary } = clientErrors({ strict: false }).check(historyOf([OK, ...errors]), contextOf());
+  expect(summary).toMatch(/1 × no database \(read\)/);
+  expect(summary).toMatch(/1 × no database \(write\)/);
 });
 
 it('warns if most operations end with a known error', () => {

@@ -194,7 +194,11 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
 }
 
 function groupsText(groups: readonly Group[]): string {
-  const shown = groups.slice(0, GROUPS_SHOWN_MAX).map(({ count, message }) => `${count} × ${message}`);
+  const shown = groups.slice(0, GROUPS_SHOWN_MAX).map((group) => {
+    // One response can give a read and a write different error codes, and thus make two groups.
+    const hasTwin = groups.some((other) => other !== group && other.message === group.message);
+    return `${group.count} × ${group.message}${hasTwin ? ` (${group.fs.join(', ')})` : ''}`;
+  });
   if (groups.length > shown.length)
     shown.push(`and ${counted(groups.length - shown.length, 'other message')}`);
   return shown.join('; ');
