@@ -172,6 +172,8 @@ export function applied(journey: Journey): Diagnosis | undefined {
       responseEvent(run, request),
       !isApplied(failed) && crashEvent(run, crash),
     ]);
+  // Background work that took effect after the observer had started was late at most, and did not fail.
+  if (isApplied(failed) && !isUnsuccessful(failed)) return undefined;
   const previous = hops.findLast(
     (call) =>
       call.node === node && call.sent < failed.sent && (call !== journey.arrival || symptom === 'partial'),

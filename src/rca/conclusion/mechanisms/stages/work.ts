@@ -150,9 +150,12 @@ export function delivered(journey: Journey): Diagnosis | undefined {
   if (symptom !== 'missing' || !mayBeMissed(journey) || take === undefined) return undefined;
   if (!isLostTake(take) || take.answered > observer.responded) return undefined;
   const own = hops.filter((call) => !run.isOfWorker(call));
-  const put = own.findLast(
-    (call) => call.change === 'adds' && isSameData(call, take) && call.received < take.answered,
-  );
+  // A script may compute its keys, and then only the id in the reply links the take to the put.
+  const isPut = (call: Call): boolean =>
+    call.script === undefined
+      ? call.change === 'adds' && isSameData(call, take)
+      : call.peer === take.peer && hasTaken(take, request.value);
+  const put = own.findLast((call) => isPut(call) && call.received < take.answered);
   const wasFetched = trail.some(
     (call) =>
       run.isOfWorker(call) &&
