@@ -8,10 +8,12 @@ export interface Version {
   readonly name: string;
   readonly version: string;
   readonly source: 'runtime' | 'npm' | 'pip' | 'gem' | 'Debian' | 'conda' | 'image' | 'program';
+  /** For a conda package that is a Python library: its name in Python, which may differ. */
+  readonly libraryName?: string;
 }
 
-export function isLibrary({ source }: Version): boolean {
-  return source === 'npm' || source === 'pip' || source === 'gem';
+export function isLibrary({ source, libraryName }: Version): boolean {
+  return source === 'npm' || source === 'pip' || source === 'gem' || libraryName !== undefined;
 }
 
 /** A longer list would not tell the reader where to look. */

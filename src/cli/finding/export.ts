@@ -108,7 +108,13 @@ export async function exportFinding(request: FindingRequest, context: Context): 
 
   const installations = [...own.installations].map(relative);
   const provenance = shrunk ? await provenanceOf(new Date()) : stored.result.provenance;
-  const versions = usedVersions(inputs.read, inputs.native, inputs.images, installationOf(inputs.target));
+  const versions = usedVersions(
+    inputs.read,
+    inputs.native,
+    inputs.images,
+    installationOf(inputs.target),
+    inputs.lookups,
+  );
   const shareable = (text: string): string => paths.hidden(standIns.replacedInExcerpt(text));
   const copy = { files, failure, installations, base, searchPath: paths.searchPath };
   const { results, faults } = inputs.replayed ?? subject.result!;

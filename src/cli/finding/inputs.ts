@@ -4,7 +4,7 @@
  */
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
-import type { NativeInput } from '../../core/fingerprint.ts';
+import type { HostLookup, NativeInput } from '../../core/fingerprint.ts';
 import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { composeTarget } from '../../deployments/compose/stack.ts';
 import type { Context } from '../../engine/context.ts';
@@ -26,6 +26,7 @@ const PROBE_LOAD = { timeLimitS: 2, rate: 20, seed: 1 };
 export interface Inputs extends NeededFiles {
   readonly target: LoadedTarget;
   readonly native: readonly NativeInput[];
+  readonly lookups: readonly HostLookup[];
   readonly images: readonly string[];
   /** Only for a simulated failure. */
   readonly replayed: RunOutcome | undefined;
@@ -42,19 +43,20 @@ export async function findInputs(subject: Subject, context: Context): Promise<In
   else if (needsProbe) outcome = await observeInputs(seen, () => probe(scenario, context));
   const replayed = shrunk && outcome;
   const native = outcome?.nativeFiles ?? [];
+  const lookups = outcome?.hostLookups ?? [];
   const read = [...seen, ...native.filter((each) => typeof each === 'string')].map((each) =>
     path.resolve(each),
   );
   if (target.kind === 'compose') {
     const declared = composeInputs(composeTarget(target).stack);
-    return { ...declared, target, native, replayed, read: [...read, ...declared.read] };
+    return { ...declared, target, native, lookups, replayed, read: [...read, ...declared.read] };
   }
   const trees: Tree[] = [];
   if (needsProbe && outcome === undefined) {
     context.observer.note('the simulator cannot show which files the target reads; copying its directory');
     trees.push({ root: path.resolve(installationOf(target).from ?? path.dirname(file)) });
   }
-  return { target, native, replayed, read, trees, withheld: new Map(), images: [] };
+  return { target, native, lookups, replayed, read, trees, withheld: new Map(), images: [] };
 }
 
 async function replay({ scenario, failure, shrunk }: Subject, context: Context): Promise<RunOutcome> {

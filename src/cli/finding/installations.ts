@@ -3,11 +3,11 @@
  * records of package managers, because running a program to ask for its version could have effects.
  */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { execaSync } from 'execa';
 import { cacheDirectory } from '../../cache-directory.ts';
-import type { NativeInput } from '../../core/fingerprint.ts';
+import type { FileDigest, HostLookup, NativeInput } from '../../core/fingerprint.ts';
 import { ROOT } from '../../deployments/linux/package-root.ts';
 import { fingerprintField } from '../../engine/fingerprint.ts';
 import { findInPath } from '../../runtimes/host-programs.ts';
@@ -44,13 +44,17 @@ export function usedVersions(
   native: readonly NativeInput[],
   images: readonly string[],
   declared: Installation,
+  lookups: readonly HostLookup[] = [],
 ): Version[] {
   const files = fingerprintField(native.filter((each) => typeof each === 'string')).fingerprint?.files ?? [];
   const programs = files.filter((each) => !LIBRARY.test(each.path));
   // A program's name may be a link from another package, as `redis-server` is.
-  const links = (declared.programs ?? [])
-    .flatMap((names) => names.split('|'))
-    .flatMap((name) => findInPath(name) ?? []);
+  const links = [
+    ...(declared.programs ?? [])
+      .flatMap((names) => names.split('|'))
+      .flatMap((name) => findInPath(name) ?? []),
+    ...linksTo(programs, lookups),
+  ];
   const owners = debianOwners([...programs.map((each) => each.path), ...links]);
   const versions = [
     ...images.map((image): Version => {
@@ -68,7 +72,7 @@ export function usedVersions(
             source: 'program',
           },
       ),
-    ...matches(read, NPM_PACKAGE)
+    ...withoutOwnCopies(matches(read, NPM_PACKAGE))
       .flatMap((dir) => recordedPackage(manifestFields(path.join(dir, 'package.json')), 'npm'))
       // faultline comes from its tarball. In the registry, its name could be anyone's package.
       .filter(({ name }) => name !== 'faultline'),
@@ -86,6 +90,25 @@ export function npmDependencies(read: readonly string[]): Map<string, string[]> 
       return [String(name), [dependencies, peerDependencies].flatMap((each) => Object.keys(each ?? {}))];
     }),
   );
+}
+
+/** The paths that a run has looked up, and that lead to one of the programs. */
+function linksTo(programs: readonly FileDigest[], lookups: readonly HostLookup[]): string[] {
+  return lookups
+    .map((each) => each.path)
+    .filter((file) => existsSync(file) && programs.some((each) => each.path === realpathSync(file)));
+}
+
+/** faultline's clients may load another version of the project's driver, which would look like a conflict. */
+function withoutOwnCopies(packages: readonly string[]): string[] {
+  const nameOf = (dir: string): string => dir.split('/node_modules/').at(-1)!;
+  const isOwn = (dir: string): boolean =>
+    [ROOT, ...ancestors(ROOT)]
+      .map((each) => path.join(each, 'node_modules', nameOf(dir)))
+      .find(existsSync) === dir;
+  const hasTwin = (dir: string): boolean =>
+    packages.some((each) => each !== dir && nameOf(each) === nameOf(dir));
+  return packages.filter((dir) => !(hasTwin(dir) && isOwn(dir)));
 }
 
 function matches(files: readonly string[], pattern: RegExp): string[] {
@@ -117,7 +140,11 @@ function pythonPackages(dir: string, read: readonly string[]): Version[] {
       .some((line) => used.has(line.split(',')[0]!));
   return readdirSync(dir)
     .filter((name) => name.endsWith('.dist-info') && isUsed(name))
-    .map((name) => namedPackage(path.basename(name, '.dist-info'), 'pip'));
+    .map((name) => {
+      const python = namedPackage(path.basename(name, '.dist-info'), 'pip');
+      const conda = condaPackage(path.join(dir, name, 'RECORD'));
+      return conda === undefined ? python : { ...conda, libraryName: python.name };
+    });
 }
 
 function condaPackage(file: string): Version | undefined {

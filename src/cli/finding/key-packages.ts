@@ -18,7 +18,7 @@ export function keyPackages(
   const libraries = versions.filter(isLibrary);
   const loaded = (names: readonly string[]): Version[] =>
     [...new Set(names.map(normalized))].flatMap((name) =>
-      libraries.filter((each) => normalized(each.name) === name),
+      libraries.filter((each) => normalized(each.libraryName ?? each.name) === name),
     );
   const cited = loaded(
     steps === undefined ? [] : citedStacks(steps).flatMap((each) => withoutHelpers(each, uses)),
