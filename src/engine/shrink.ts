@@ -7,7 +7,13 @@ import { quoted } from '../core/escaping/shell-word.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
 import { declaredAccesses } from '../core/history/access.ts';
-import { DISK_MODEL, type Failure, type Reproduction, type Trial } from '../core/reproduction.ts';
+import {
+  DISK_MODEL,
+  type Failure,
+  isSameFailure,
+  type Reproduction,
+  type Trial,
+} from '../core/reproduction.ts';
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -159,7 +165,8 @@ export async function withShrunk<T>(
       };
       const file = storeShrunk(stored.dir, smallest, (text) => context.observer.note(text));
       const effort = { runs: pool.runs, wallMs: performance.now() - startMs };
-      return { original, smallest, pairs, isMinimal: false, cutoff: null, file, ...effort };
+      const isExit = proof.exit !== undefined && isSameFailure(smallest.failure, original.failure);
+      return { original, smallest, pairs, isMinimal: false, isExit, cutoff: null, file, ...effort };
     };
     const stateOf = (best: Reproduction): SearchState => ({
       operations: sizeOf(best, pairs).operations,

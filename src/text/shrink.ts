@@ -45,8 +45,9 @@ export function withoutCutoff(summary: string): string {
 export function summaryLine(shrinking: Shrinking): string {
   const { original, smallest, pairs, isMinimal, cutoff } = shrinking;
   const reason = cutoff === null ? UNFINISHED : CUTOFF_TEXTS[cutoff];
+  const effect = shrinking.isExit ? 'ends the exit or changes its message' : 'ends this type of failure';
   const proof = isMinimal
-    ? 'removing any one fault or operation ends this type of failure'
+    ? `removing any one fault or operation ${effect}`
     : `${reason}, so it may not be minimal`;
   const { type } = original.failure;
   const instead = isSameFailure(original.failure, smallest.failure)

@@ -11,6 +11,8 @@ export interface Shrinking {
   readonly pairs: readonly FaultPair[];
   /** False if the budget ran out first. */
   readonly isMinimal: boolean;
+  /** Shrinking accepts only an exit with the same message, so a smaller run may exit with another one. */
+  readonly isExit?: boolean;
   /** Null if the run is minimal, or if the search continues. */
   readonly cutoff: Cutoff | null;
   /** Set if it passes on the `ext4` disk, as all its reruns do: how many of those fail on `posix`. */
