@@ -56,3 +56,19 @@ it('says how to get a baseline if the file has none', async () => {
   expect(valid).toBe(true);
   expect(message).toMatch(/^0 of \d+ variants fail, but .* undo it, run "faultline keep" on this file/);
 });
+
+it('does not say that a new seed passes if another checker rejects it', async () => {
+  const passing = { kind: 'passes', variant: {}, outcome: { valid: true }, cost: 1 };
+  const stalled = { ...passing, outcome: { valid: false, reasons: ['availability: no response'] } };
+  const runner = {
+    exact: passing,
+    readyNs: 0,
+    families: ['reseeded'],
+    run: async ({ family, index }) => (family === 'reseeded' && index >= 62 ? stalled : passing),
+    onFormerDisk: async () => null,
+  };
+  const { valid, message } = await searchWith(runner, { baseline: BASELINE, plan: { ops: [] } });
+  expect(valid).toBe(true);
+  expect(message).toContain('(2 new seeds and 12 more variants with longer pauses pass too)');
+  expect(message).toContain('6 of 8 new seeds had another one (availability: no response)');
+});

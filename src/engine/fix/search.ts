@@ -128,7 +128,7 @@ async function searchOnce(
       const search = failed(run, 'a new seed', main.length + 1);
       return run.kind === 'fails' ? { ...search, message: ONLY_A_NEW_SEED } : search;
     }
-    passed.unshift(plural(testedIn(seeds).runs, 'new seed'));
+    passed.unshift(plural(testedIn(seeds.filter((each) => !hasOtherFailure(each))).runs, 'new seed'));
   }
 
   const now = testedIn(main);
@@ -139,11 +139,12 @@ async function searchOnce(
   const more = conclusion.valid === true && passed.length > 0 ? ` (${passed.join(' and ')} pass too)` : '';
   const isEarly = conclusion.status === 'fixed' && main.length < order.length;
   const skipped = isEarly ? '; that is enough evidence, so the remaining variants were not run' : '';
+  const noBaseline = conclusion.valid === true && before === null ? NO_BASELINE : '';
+  const others = conclusion.valid === true ? otherFailuresText(seeds) : '';
   return {
     ...ofExact,
     ...conclusion,
-    message:
-      conclusion.message + more + skipped + (conclusion.valid === true && before === null ? NO_BASELINE : ''),
+    message: conclusion.message + more + skipped + noBaseline + others,
     now,
     ...(isInterrupted && { isInterrupted }),
   };
@@ -165,6 +166,18 @@ async function whyUntested(runner: VariantRunner, seeds: readonly VariantRun[]):
 
 function isValid({ outcome }: VariantRun): boolean {
   return outcome?.valid === true;
+}
+
+/** The run lacks the known failure, and so does not refute its fix, but another checker rejects it. */
+function hasOtherFailure(run: VariantRun): run is InvalidRun {
+  return run.outcome?.valid === false && !isInvalid(run);
+}
+
+function otherFailuresText(seeds: readonly VariantRun[]): string {
+  const failing = seeds.filter(hasOtherFailure);
+  if (failing.length === 0) return '';
+  const count = `${failing.length} of ${plural(seeds.length, 'new seed')}`;
+  return `. This verdict covers only the saved failure: ${count} had another one (${failing[0]!.outcome.reasons[0]})`;
 }
 
 type InvalidRun = VariantRun & { readonly outcome: RunOutcome };
