@@ -107,3 +107,9 @@ it('a failure without any success has tested something', () => {
   expect(reasons(FAILED)).toEqual(['any: x is lost', 'no operation succeeded']);
   expect(reasons(PASSED, shrunk)).toEqual(['no operation succeeded, so nothing was tested']);
 });
+
+it('a reason names a check by its label, and its subject stays the checker', () => {
+  const results = [{ ...FAILED, label: 'weaker' }];
+  const run = { scenario: { nemeses: [] }, history: History.of([]), faults: [], results, evidence: {} };
+  expect(verdictOfRun(run).causes[0]).toMatchObject({ subject: 'any', message: 'weaker: x is lost' });
+});

@@ -92,14 +92,14 @@ function findings(results: readonly CheckResult[]): Reason[] {
 }
 
 function findingOf(result: CheckResult): Reason {
-  const { checker: subject, valid, summary, anomalies } = result;
+  const { checker: subject, label = subject, valid, summary, anomalies } = result;
   if (valid !== false) {
     const code = isOnlyRejected(result) ? 'only-rejected' : isUntested(result) ? 'untested' : 'inconclusive';
-    return { code, subject, message: `${subject}: ${summary}` };
+    return { code, subject, message: `${label}: ${summary}` };
   }
   const [anomaly] = anomalies;
   const position = subject === HANG ? (anomaly?.steps?.slice(0, 1) ?? []) : [];
-  const message = `${subject}: ${[anomaly?.message ?? summary, ...position].join(', ')}`;
+  const message = `${label}: ${[anomaly?.message ?? summary, ...position].join(', ')}`;
   return { code: 'anomaly', subject, message };
 }
 

@@ -112,6 +112,6 @@ function checkWith(
   };
 }
 
-function reasonOf({ checker, summary, anomalies }: CheckResult): string {
-  return `${checker}: ${anomalies[0]?.message ?? summary}`;
+function reasonOf({ checker, label = checker, summary, anomalies }: CheckResult): string {
+  return `${label}: ${anomalies[0]?.message ?? summary}`;
 }
