@@ -8,14 +8,14 @@ import { User } from './user.ts';
 const TIMEOUT_MS = 1_200_000;
 const example = (name: string) =>
   readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
-/** The Node runtime rejects child processes, so the failure is explained by reruns. */
+/** The Node runtime rejects child processes, and the target allows no other, so `explain` needs reruns. */
 const SPAWN = "import { execFileSync } from 'node:child_process'; execFileSync('true');\n";
 
 type Explained = ReturnType<typeof scheduleJson> & { readonly around: readonly DiagramRow[] };
 
 it('finds the fault that it needs, as a schedule that `test` replays', { timeout: TIMEOUT_MS }, async () => {
   const user = new User({
-    'target.ts': example('target.ts'),
+    'target.ts': example('target.ts').replace('({ run: ', '({ nativeFallback: false, run: '),
     'server.mjs': SPAWN + example('server.mjs').replace("renameSync('registers.new', 'registers.json');", ''),
     'faults.yaml':
       '- { at: 0.5, fault: pause, on: n1, for: 0.2 }\n- { at: 2, fault: kill, on: n1, for: 0.2 }\n',
