@@ -45,6 +45,11 @@ function changedFiles(before: Versions, after: Versions): string[] {
   );
 }
 
+/** Directories are left out. */
+export function newFiles(before: Versions, after: Versions): string[] {
+  return changedFiles(before, after).filter((file) => !before.has(file) && after.get(file) !== '');
+}
+
 /** Hidden entries, and all below them, have a limit of their own, so a cache cannot displace other files. */
 export function versionsIn(root: string): Readonly<Record<'visible' | 'hidden', Versions>> {
   const visible = new Map([[root, '']]);

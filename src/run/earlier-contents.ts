@@ -18,6 +18,7 @@ export class EarlierContents {
   readonly #contents = new Map<string, Buffer | string>();
   readonly #saved = new Set<string>();
   #copyDirectory: string | undefined;
+  #hasList = false;
 
   /** Each group of files has the size limit to itself. */
   constructor(directory: string, groups: readonly (readonly string[])[]) {
@@ -62,6 +63,25 @@ export class EarlierContents {
     const summary = `The earlier contents of ${saved.length} files are saved in ${this.#copyDirectory}`;
     const warning = failed.length > 0 && this.#saved.size > 0 ? [INCOMPLETE] : [];
     return [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved), ...warning];
+  }
+
+  /**
+   * Lists the new files beside a saved one, which a restored database would read as its own. The list is not
+   * among the copies, because the user copies all of those back.
+   */
+  listNewFiles(newFiles: readonly string[]): string[] {
+    const directories = new Set([...this.#saved].map((file) => path.dirname(file)));
+    const files = newFiles.filter((file) => directories.has(path.dirname(file)));
+    if (files.length === 0 || this.#copyDirectory === undefined) return [];
+    const list = `${this.#copyDirectory}-new-files.txt`;
+    const isAnnounced = this.#hasList;
+    try {
+      writeFileSync(list, `${files.join('\n')}\n`, { mode: 0o600, flag: isAnnounced ? 'w' : 'wx' });
+    } catch (error) {
+      return [`The list of new files is not saved: ${messageOf(error)}`];
+    }
+    this.#hasList = true;
+    return isAnnounced ? [] : [`Before you restore a copy, move away the new files that ${list} lists.`];
   }
 
   #writeCopy(file: string): string {

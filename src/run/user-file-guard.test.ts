@@ -63,6 +63,19 @@ it('saves every changed file of a database, also a log and a file that the start
   expect(notedCopies()).toEqual(['store/a/2.ldb']);
 });
 
+it('lists the files that have appeared beside a changed one, also after the stop', () => {
+  write(['store/db'], 'mine');
+  const guard = startedGuard();
+  write(['store/db', 'store/db-wal', 'unrelated/new'], 'test');
+  guard.saveChangedFiles();
+  write(['store/db-shm'], 'test');
+  guard.saveChangedFiles();
+  const lists = notes.flatMap((line) => /new files that (.*) lists/.exec(line)?.[1] ?? []);
+  expect(lists.map((list) => fs.readFileSync(list, 'utf8').trim().split('\n').sort())).toEqual([
+    [at('store/db-shm'), at('store/db-wal')],
+  ]);
+});
+
 it('neither stops nor saves if only a log has changed', () => {
   write(['server.log'], 'old');
   const guard = startedGuard();

@@ -13,7 +13,7 @@ import type { ResolvedTarget } from '../clients/resolve-target.ts';
 import { BadInputError } from '../core/errors.ts';
 import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
-import { fileVersion, versionsIn } from './changed-files.ts';
+import { fileVersion, newFiles, versionsIn } from './changed-files.ts';
 import { EarlierContents } from './earlier-contents.ts';
 
 /** A log grows just as an append-only database does, so only its name can tell them apart. */
@@ -41,7 +41,7 @@ export class UserFileGuard {
   readonly #directory: string;
   /** The identity of each guarded file. A file that the server's start replaces is no longer the user's. */
   readonly #guarded = new Map<string, string>();
-  readonly #hidden: ReadonlySet<string>;
+  readonly #listing: ReturnType<typeof versionsIn>;
   readonly #onNote: OnNote;
   readonly #earlier: EarlierContents;
   readonly #changed = new Set<string>();
@@ -75,8 +75,8 @@ export class UserFileGuard {
     this.#directory = directory;
     const allowed = mayChange.map((each) => path.join(path.resolve(directory, each), '/'));
     const ownOutput = [1, 2].map((fd) => identity(fstatSync(fd)));
-    const { visible, hidden } = versionsIn(directory);
-    this.#hidden = new Set(hidden.keys());
+    this.#listing = versionsIn(directory);
+    const { visible, hidden } = this.#listing;
     for (const file of [...visible.keys(), ...hidden.keys()]) {
       // Even a read changes SQLite's shared memory.
       if (file.endsWith('-shm')) continue;
@@ -119,7 +119,7 @@ export class UserFileGuard {
     const changed = this.#newlyChanged();
     if (changed.length === 0) return;
     const copyLines = this.#save(changed);
-    const file = changed.find((each) => !this.#hidden.has(each) || !this.#earlier.hasCopy(each));
+    const file = changed.find((each) => !this.#listing.hidden.has(each) || !this.#earlier.hasCopy(each));
     if (file === undefined) {
       for (const line of [...copyLines, HIDDEN_FILE_ADVICE]) this.#onNote(line);
       return;
@@ -151,14 +151,19 @@ export class UserFileGuard {
     if (this.#changed.size === 0) return [];
     const others = [...this.#unsaved.keys()].filter((file) => fileVersion(file) !== this.#unsaved.get(file));
     const files = [...changed, ...others].filter((file) => this.#unsaved.delete(file));
-    return this.#earlier.save(files);
+    return [...this.#earlier.save(files), ...this.#earlier.listNewFiles(this.#newFiles())];
+  }
+
+  #newFiles(): string[] {
+    const now = versionsIn(this.#directory);
+    return (['visible', 'hidden'] as const).flatMap((part) => newFiles(this.#listing[part], now[part]));
   }
 
   /** If several files have changed together, their common subdirectory is the data. Otherwise the file is. */
   #dataName(file: string, changed: readonly string[]): string {
     const name = path.relative(this.#directory, file);
     const others = changed
-      .filter((each) => each !== file && !WAL_SUFFIX.test(each) && !this.#hidden.has(each))
+      .filter((each) => each !== file && !WAL_SUFFIX.test(each) && !this.#listing.hidden.has(each))
       .map((each) => path.relative(this.#directory, each));
     if (others.length === 0) return name;
     for (let parent = path.dirname(name); parent !== '.'; parent = path.dirname(parent))
