@@ -252,7 +252,7 @@ it('blames the budget for a cell without seeds, unless the suite was stopped', (
 });
 
 describe('a cell whose seeds have passed, but are too few', () => {
-  const short = { ...CELL, id: 'short', seeds: 3 };
+  const short = { ...CELL, id: 'short', seeds: 3, reproduce: 'test --seed 0' };
   const head = {
     name: 'nightly',
     night: 'n1',

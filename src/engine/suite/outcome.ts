@@ -286,7 +286,8 @@ function cellOutcome(
       : {
           valid,
           reason,
-          reproduce: witness?.reproduce ?? cell.reproduce ?? null,
+          // The command of the first seed helps only if that seed has not run.
+          reproduce: (lines.length === 0 ? cell.reproduce : witness?.reproduce) ?? null,
           report: unknownReport(witness, stored),
         };
   return {
@@ -337,7 +338,7 @@ function budgetWarning(verdicts: readonly CellVerdict[]): string[] {
   const count = verdicts.filter(({ isUnfinished }) => isUnfinished).length;
   if (count === 0) return [];
   const regressions = verdicts.some(({ cell }) => cell.isRegression)
-    ? ', which the variants of regressions use first'
+    ? '; regressions and their variants run first, within the same budget'
     : '';
   return [`the budget ran out with ${plural(count, 'test case')} unfinished; raise "budget"${regressions}`];
 }
