@@ -45,7 +45,9 @@ export interface ReplayResult {
 export async function replay(request: ReplayRequest, context: Context): Promise<ReplayResult> {
   const { stored, runsDir } = request;
   const plan = planOfStored(stored);
-  noteFallbacks(stored.scenario, context.catalog, (text) => context.observer.note(`faultline: ${text}`));
+  noteFallbacks(stored.scenario, context.catalog, (text) => context.observer.note(`faultline: ${text}`), {
+    isStored: true,
+  });
   const exact = await replayPlan(request, plan, context);
   const { comparison } = exact;
   if (comparison?.sameTrace !== false || comparison.difference !== undefined || context.signal.aborted)

@@ -111,7 +111,7 @@ export async function withShrunk<T>(
 ): Promise<T> {
   const { catalog, observer, launcher } = context;
   const budget = new TimeBudget(budgetMs - spentMs, context);
-  noteFallbacks(stored.scenario, catalog, (text) => observer.note(`faultline: ${text}`));
+  noteFallbacks(stored.scenario, catalog, (text) => observer.note(`faultline: ${text}`), { isStored: true });
   const original = await withAllNodes(reproductionOf(stored, anomaly), catalog);
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);

@@ -37,13 +37,19 @@ export async function withNativeFallback<T>(
   }
 }
 
-/** A command has one catalog, so it reports each role once. */
-export function noteFallbacks(scenario: Scenario, catalog: Catalog, onNote: (text: string) => void): void {
+/** A command has one catalog, so it reports each role once. A stored scenario's reason may be outdated. */
+export function noteFallbacks(
+  scenario: Scenario,
+  catalog: Catalog,
+  onNote: (text: string) => void,
+  { isStored = false } = {},
+): void {
+  const because = isStored ? 'because when the run was first recorded,' : 'because';
   for (const { nodes, reason } of scenario.nativeFallbacks ?? [])
     void catalog.once(`native ${scenario.target} ${nodes[0]}`, async () =>
       onNote(
         `simulating ${nodes.join(', ')} on the native runtime, which is slower and has no line coverage or ` +
-          `invariants, because on the Node runtime ${reason}`,
+          `invariants, ${because} on the Node runtime ${reason}`,
       ),
     );
 }
