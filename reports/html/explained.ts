@@ -61,7 +61,12 @@ export async function loadViews(): Promise<Explain> {
     };
 }
 
-function viewFor(views: readonly AnomalyView[], { check, anomaly }: Evidence): AnomalyView | undefined {
+function viewFor(
+  views: readonly AnomalyView[],
+  { check, anomaly, history }: Evidence,
+): AnomalyView | undefined {
+  // A damaged run retains its stored anomalies, but may have lost the operations that a view would draw.
+  if (anomaly.ops.some((op) => op >= history.length)) return undefined;
   const byType = views.find((view) => view.types?.includes(anomaly.type));
   const byChecker = views.find((view) => view.checkers.includes(check.checker));
   return byType ?? byChecker ?? views.find((view) => view.fits?.(anomaly));

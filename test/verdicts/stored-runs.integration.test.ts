@@ -109,6 +109,13 @@ it('a run without its history shows no passed check, and `report` prints its ver
   expect((await user.run('report latest')).stderr).toMatch(/^UNKNOWN/m);
 });
 
+it('an invalid run without its history is still reported as invalid', async () => {
+  const user = serviceUser();
+  const { run } = await user.runJson(`test ${SERVICE} ${KILLS} --set defect=forgets -s 1`);
+  rmSync(path.join(run, 'history.jsonl'));
+  expect((await user.runJson('report latest')).valid).toBe(false);
+});
+
 it('an unknown run of an older release stays unknown', async () => {
   const user = serviceUser();
   cpSync(new URL('../compat/fixtures/project-3f510be7/runs', import.meta.url), path.join(user.dir, 'runs'), {
