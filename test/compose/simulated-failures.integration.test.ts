@@ -178,7 +178,8 @@ describe.runIf(CAN_SIMULATE)(withCompose('a failure of a simulated project'), ()
     it('is not found in a sound project without clients or commands', async () => {
       const plain = project({ services: { store: store('always'), idle: IDLE }, volumes: { data: null } });
       const { exitCode, stdout } = await plain.run('soak compose.yaml --on sim --seeds 4 -j 1');
-      expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/4 valid/)]);
+      // A seed with step faults is not counted, because these services send each other nothing.
+      expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^VALID.*: 4 seeds, [34] valid/)]);
     }, 900_000);
   });
 });

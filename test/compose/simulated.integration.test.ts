@@ -198,7 +198,9 @@ describe.runIf(CAN_SIMULATE)(withCompose('a simulated project'), () => {
     it('runs a service whose stop cannot be simulated, without caching its first start', async () => {
       vi.stubEnv('FAULTLINE_HANG_TIMEOUT', '3');
       onTestFinished(() => void vi.stubEnv('FAULTLINE_HANG_TIMEOUT', undefined));
-      const script = "trap 'while :; do :; done' TERM; redis-server --protected-mode no & wait";
+      // The loop computes, and so is no spin loop, which the simulator would let yield.
+      const loop = 'while :; do i=$$((i + 1)); done';
+      const script = `trap '${loop}' TERM; redis-server --protected-mode no & wait`;
       const user = project({ services: { store: { ...REDIS, entrypoint: ['sh', '-c', script] } } });
       const { exitCode, stderr } = await user.run(
         `test compose.yaml ${SHORT} --nemesis kill --nemesis-interval 0.2`,

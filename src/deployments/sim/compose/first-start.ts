@@ -151,7 +151,7 @@ function startAlone(
     try {
       return runUntil(() => machine.process === null, graceMs * 1e6);
     } catch (error) {
-      // MongoDB spins when it shuts down. A run that never stops it is not affected.
+      // A run that never stops the service is not affected.
       if (!(error instanceof BadInputError) || error.code !== 'not-simulated') throw error;
       fail(`after its stop signal, ${error.message.replace(/; use --on \w+$/, '')}`);
       return false;
