@@ -2,8 +2,11 @@
  * Records what programs do through the kernel or `Env`, with the call stack and the client operation behind
  * each action. It draws no random number and schedules no event, so a recorded run has the same trace.
  */
+
 import type { NodeId } from '../core/node.ts';
 import type { ActionDetail, CallStack, FileCall, FileLoss, ProgramAction } from '../core/program-action.ts';
+import { isRecord } from '../core/record.ts';
+import { unwrapped } from '../core/sent-message.ts';
 import type { SimEvent } from './event-queue.ts';
 import type { Inode } from './inode.ts';
 import { clientProcessOf, OperationTracker } from './operation-tracker.ts';
@@ -103,7 +106,16 @@ export class ActionLog {
     else if (client === to.id) operations.enterReply(clientProcessOf(client));
     operations.save(envelope);
     const isBlocked = this.#lastEnqueued !== envelope;
-    this.add(from.id, { kind: 'message', id: this.idOf(envelope), peer: to.id, client, message, isBlocked });
+    // A wrapper may compute its content in a getter, which is lost when a worker sends the recording.
+    const content = isRecord(message) && isRecord(message.message) ? unwrapped(message) : message;
+    this.add(from.id, {
+      kind: 'message',
+      id: this.idOf(envelope),
+      peer: to.id,
+      client,
+      message: content,
+      isBlocked,
+    });
     operations.current = outer;
   }
 
