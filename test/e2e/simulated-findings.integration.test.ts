@@ -23,7 +23,8 @@ const ALL = [
   ['postgres-replica', 'stale-standby', /✗ set-full/, 'remote-apply'],
   ['etcd', 'locks', /✗ set: .*lost/, 'fenced-locks'],
   ['nats', 'power-failure', /✗ set: .*lost/, 'kill'],
-  ['nats', 'replica-divergence', /✗ set: .*lost/],
+  // The replica that serves the final read decides whether a diverged message is lost or only stale.
+  ['nats', 'replica-divergence', /✗ set(-full)?: .*(lost|stale)/],
 ];
 /** A soak ends at its first failure, so it starts at a seed that is known to fail. The default is 0. */
 const FIRST_SEEDS = { locks: 1, 'replica-divergence': 1 };
