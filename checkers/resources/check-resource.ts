@@ -56,8 +56,10 @@ export function checkResource(resource: Resource, operations: Operations, budget
     if (repeated !== undefined) findings.push(repeated);
     // A lost record frees its unique values, and the copy of a duplicated one has no rival.
     const isSound = decision.outcome === 'legal' || illegal?.remedy !== undefined;
+    const mayWriteBack = [...accept, ...(illegal?.remedy ?? [])].includes('last-writer-wins');
     if (isSound && record.owners.every(({ proofs }) => proofs.length === 1))
-      for (const unique of uniques) findings.push(...unique.add(record.id, accesses, mayLag));
+      for (const unique of uniques)
+        findings.push(...unique.add(record.id, accesses, { mayLag, mayWriteBack }));
   }
   return result;
 }

@@ -117,6 +117,34 @@ describe('weaker promises', () => {
     expect(check(script, 'reused-ids').valid).toBe(true);
   });
 
+  it.each([[[]], [['last-writer-wins']]])('do not hide a duplicate behind a late update, with %j', (more) => {
+    const script = [
+      create(),
+      timedOut(update({ title: 3 })),
+      remove(),
+      claim(2, '7'),
+      claim(3, '8'),
+      list([
+        ['7', note(9, 2)],
+        ['8', note(9, 3)],
+      ]),
+    ];
+    expect(types(check(script, 'reused-ids', ...more))).toEqual(['duplicate-unique-value']);
+  });
+
+  it('find no duplicate in a list that omits the unique field, after an update of that field', () => {
+    const script = [
+      claim(1, '7'),
+      update({ title: 3 }),
+      claim(2, '8'),
+      list([
+        ['7', { text: 1 }],
+        ['8', { text: 2 }],
+      ]),
+    ];
+    for (const accept of [[], ['last-writer-wins']]) expect(check(script, ...accept).valid).toBe(true);
+  });
+
   it('do not hide a loss, even amid many indeterminate updates', () => {
     const pending = Array.from({ length: 12 }, (_, i) =>
       timedOut(update({ [i % 2 ? 'title' : 'text']: 10 + i })),

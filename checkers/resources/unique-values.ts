@@ -17,6 +17,13 @@ interface Contest {
   readonly holders: Holder[];
 }
 
+/** What the weaker promises allow a record to do. */
+export interface Leeway {
+  mayLag(access: Access): boolean;
+  /** An update may write back an old copy of the whole record. */
+  readonly mayWriteBack: boolean;
+}
+
 export class UniqueValues {
   readonly #field: string;
   readonly #contests = new Map<unknown, Contest>();
@@ -33,7 +40,7 @@ export class UniqueValues {
   }
 
   /** Adds a record, and returns its conflicts with those added before. */
-  add(id: string, accesses: readonly Access[], mayLag: (access: Access) => boolean): Finding[] {
+  add(id: string, accesses: readonly Access[], leeway: Leeway): Finding[] {
     const field = this.#field;
     const findings: Finding[] = [];
     const visited: Contest[] = [];
@@ -41,12 +48,12 @@ export class UniqueValues {
       const contest = this.#contests.get(fields?.[field]);
       if (contest === undefined || visited.includes(contest)) continue;
       visited.push(contest);
-      const holder = this.#holder(id, accesses, contest, mayLag);
-      if (holder === undefined) continue;
+      const own = this.#holders(id, accesses, contest, leeway);
       const { mark, rivals, holders } = contest;
-      const other = holders.find(({ proof, until }) => proof.end < holder.until && holder.proof.end < until);
-      holders.push(holder);
-      if (other === undefined) continue;
+      const holder = own.find((each) => holders.some((other) => overlap(each, other)));
+      const other = holder && holders.find((each) => overlap(holder, each));
+      holders.push(...own);
+      if (holder === undefined || other === undefined) continue;
       const [culprit, against] = [holder.proof, other.proof];
       const support = (): Access[] =>
         rivals.filter((rival) => mayShow(culprit, rival) || mayShow(against, rival));
@@ -65,12 +72,12 @@ export class UniqueValues {
     return findings;
   }
 
-  #holder(
+  #holders(
     id: string,
     accesses: readonly Access[],
     { mark, rivals }: Contest,
-    mayLag: (access: Access) => boolean,
-  ): Holder | undefined {
+    { mayLag, mayWriteBack }: Leeway,
+  ): Holder[] {
     // A list may omit the unique field, and still show whose record it is.
     const having = accesses.filter(
       (each) =>
@@ -78,19 +85,34 @@ export class UniqueValues {
         rivals.some((rival) => mayShow(each, rival)),
     );
     const proof = earliest(having);
-    if (proof === undefined) return undefined;
+    if (proof === undefined) return [];
     const from = proof.kind === 'create' ? proof.op : rivals[0]!.op;
+    const mayChange = ({ kind, fields }: Access): boolean =>
+      kind === 'update' && (mayWriteBack || Object.hasOwn(fields!, this.#field));
     const releases = accesses.filter(
-      ({ kind, end }) => end > from && (kind === 'delete' || kind === 'update'),
+      (each) => each.end > from && (each.kind === 'delete' || mayChange(each)),
     );
-    const last = having.findLast((access) => isObservation(access) && !mayLag(access));
+    // The other fields vouch for the unique one only if no update can have changed it.
+    const mayHaveChanged = releases.some(mayChange);
+    const last = having.findLast(
+      (each) =>
+        isObservation(each) && !mayLag(each) && (!mayHaveChanged || each.fields![this.#field] === mark),
+    );
     const sources = rivals.filter((rival) =>
       having.some((each) => each.op === rival.op || mayShow(each, rival)),
     );
-    // A later sighting proves that a delete had no effect, unless another write may have restored the value.
-    const isHeldOnce = sources.length === 1 && releases.every(({ kind }) => kind === 'delete');
-    return { id, proof, until: Math.max(releases[0]?.op ?? NEVER, (isHeldOnce && last?.op) || 0) };
+    // A later sighting proves that a release had no effect, unless another write may have restored the value.
+    const mayRestore = ({ kind, fields }: Access): boolean =>
+      kind === 'update' && (mayWriteBack || fields![this.#field] === mark);
+    const isHeldOnce = sources.length === 1 && !releases.some(mayRestore);
+    const first = { id, proof, until: Math.max(releases[0]?.op ?? NEVER, (isHeldOnce && last?.op) || 0) };
+    // Whatever happened in between, the record had the value at some moment of the last sighting.
+    return last === undefined || isHeldOnce ? [first] : [first, { id, proof: last, until: last.op }];
   }
+}
+
+function overlap(one: Holder, other: Holder): boolean {
+  return one.proof.end < other.until && other.proof.end < one.until;
 }
 
 /** Whether an observation has fields, all of them as this create wrote them. */
