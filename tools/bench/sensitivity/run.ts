@@ -2,6 +2,7 @@
 
 import type { Scenario } from '../../../src/core/scenario.ts';
 import { NS_PER_S } from '../../../src/core/time.ts';
+import { asAuxiliary } from '../../../src/core/verdict/examined.ts';
 import {
   type Checker,
   type CheckResult,
@@ -55,10 +56,10 @@ export function run(workload: Workload, scenario: Scenario, system: System, defe
     evidence: {},
   };
   const checkWith = (checker: Checker): CheckResult => {
-    const result = checker.check(history, { faults: [fault], stepsMax: FIRST_STEPS_MAX });
-    return result.valid === 'unknown'
-      ? checker.check(history, { faults: [fault], stepsMax: STEPS_MAX })
-      : result;
+    const first = checker.check(history, { faults: [fault], stepsMax: FIRST_STEPS_MAX });
+    const result =
+      first.valid === 'unknown' ? checker.check(history, { faults: [fault], stepsMax: STEPS_MAX }) : first;
+    return checker.isAuxiliary ? asAuxiliary(result) : result;
   };
   return { history, service, check: () => workload.checkers(options).map(checkWith) };
 }
