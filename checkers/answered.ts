@@ -54,7 +54,9 @@ const plugin: CheckerPlugin = {
   summary: 'in a run without faults, few operations time out, and no function is always refused',
   anomalies: {
     unanswered: `More than a quarter of the operations of one function, and at least ${SILENT_MIN}, timed out without any fault.`,
-    refused: `Without any fault, one function had at least ${REFUSED_MIN} operations, and all of them failed as unavailable or malformed. With \`strict\`, any error counts, and fewer operations may suffice.`,
+    refused:
+      `Without any fault, one function had at least ${REFUSED_MIN} operations, and all of them failed as ` +
+      'unavailable or malformed. With `strict`, any error counts, and fewer operations may suffice.',
   },
   create(options) {
     return answered(parseOptions(NAME, options, { strict: optional(FLAG, false) }));

@@ -66,7 +66,8 @@ const plugin: CheckerPlugin = {
   anomalies: {
     unavailable: 'No operation got a response within the bound, although no fault was active.',
     'partly-unavailable':
-      'A function that worked before got no response within the bound after a heal, or timed out for at least the bound and until the next fault or the end of the run.',
+      'A function that worked before got no response within the bound after a heal, ' +
+      'or timed out for at least the bound and until the next fault or the end of the run.',
   },
   measuresDurations: () => true,
   create(options) {

@@ -23,9 +23,9 @@ function afterRevivedJournal(recover) {
 const discardJournal = (task) => task.file('unlink', ['undo'], { file: 2 });
 
 it('names the deleted journal that came back, and the write that undid the commit', () => {
-  expect(afterRevivedJournal((task) => discardJournal(task.write('data', '[ ]')))).toMatch(
-    /acknowledged before it was durable: api deleted undo.*undo came back, because its directory was not synced.*wrote to data/s,
-  );
+  const text = afterRevivedJournal((task) => discardJournal(task.write('data', '[ ]')));
+  expect(text).toContain('acknowledged before it was durable: api deleted undo');
+  expect(text).toMatch(/undo came back, because its directory was not synced.*wrote to data/);
 });
 
 it.each([
