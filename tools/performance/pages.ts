@@ -14,6 +14,8 @@ export const PAGES: readonly Page[] = [
     title: 'Performance',
     introduction:
       'This page gives the speed and the memory use of faultline and its bundled systems. ' +
+      "A shared machine's speed can vary by half between minutes, so ratios to a peer are more reliable " +
+      'than times. ' +
       '[Bug detection](detection.md) says how many bugs faultline finds and explains.',
     sections: [...HARNESS_SECTIONS, ...SYSTEM_SECTIONS],
   },

@@ -35,7 +35,8 @@ const commands: Section = {
         {
           label: ETCD_LOGS,
           row: ETCD_LOGS,
-          text: COMMAND_COST,
+          // Linux counts the memory of the forking process in a peak, and the EDN history has inflated that.
+          text: '{cpuS} s',
           peer: { row: ETCD_LOGS, text: "Porcupine's tests: {peerCpuS} s" },
           goals: [{ text: "The peer's time", of: 'timesPeer', max: 1 }],
         },
