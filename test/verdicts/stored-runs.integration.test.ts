@@ -113,7 +113,9 @@ it('an invalid run without its history is still reported as invalid', async () =
   const user = serviceUser();
   const { run } = await user.runJson(`test ${SERVICE} ${KILLS} --set defect=forgets -s 1`);
   rmSync(path.join(run, 'history.jsonl'));
-  expect((await user.runJson('report latest')).valid).toBe(false);
+  const { valid, report } = await user.runJson('report latest');
+  expect(valid).toBe(false);
+  expect(readFileSync(report, 'utf8')).not.toContain('needs no fault');
 });
 
 it('an unknown run of an older release stays unknown', async () => {

@@ -32,12 +32,15 @@ export function conclusionOf(given: ConclusionInput): readonly string[] {
 
 /** The conclusion for the leading anomaly of a stored run; empty if it has none. */
 export function conclusionOfRun({
-  result: { results, faults, outages, scenario },
+  result: { results, faults, outages, scenario, causes = [] },
   history,
   logs,
 }: Pick<ConclusionInput, 'history' | 'logs'> & { readonly result: RunResult }): readonly string[] {
   const anomaly = leadingAnomaly(results)?.anomaly;
   if (anomaly === undefined) return [];
+  // A history that has lost the witness may have lost its faults too, so the failure would seem to need none.
+  const isIncomplete = causes.some(({ code }) => code === 'incomplete');
+  if (isIncomplete && anomaly.ops.some((op) => op >= history.length)) return [];
   return conclusionOf({ history, logs, faults, outages, results, anomaly, nodes: nodesOfScenario(scenario) });
 }
 
