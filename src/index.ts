@@ -330,6 +330,7 @@ export {
   invalidInReadingOrder,
   likelyCause,
 } from './core/verdict/leading-anomaly.ts';
+export { hasLostWitness } from './core/verdict/lost-witness.ts';
 export { type Counts, type Provenance, RESULT_VERSION, type RunResult } from './core/verdict/run-result.ts';
 export {
   type Anomaly,

@@ -5,7 +5,7 @@
 import { readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Anomaly, CheckResult, History } from '../../src/index.ts';
+import { type Anomaly, type CheckResult, type History, hasLostWitness } from '../../src/index.ts';
 import { typeHeadline } from './headlines.ts';
 import type { Picture } from './picture.ts';
 import type { Scene } from './swimlanes/scene.ts';
@@ -65,8 +65,7 @@ function viewFor(
   views: readonly AnomalyView[],
   { check, anomaly, history }: Evidence,
 ): AnomalyView | undefined {
-  // A damaged run retains its stored anomalies, but may have lost the operations that a view would draw.
-  if (anomaly.ops.some((op) => op >= history.length)) return undefined;
+  if (hasLostWitness(anomaly, history)) return undefined;
   const byType = views.find((view) => view.types?.includes(anomaly.type));
   const byChecker = views.find((view) => view.checkers.includes(check.checker));
   return byType ?? byChecker ?? views.find((view) => view.fits?.(anomaly));

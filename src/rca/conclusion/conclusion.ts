@@ -2,8 +2,10 @@
  * The conclusion of a failure: at most three sentences that tell what happened, in time order. They state
  * only what the run recorded and what experiments confirmed.
  */
+
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { anomalyOrigin, leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
+import { hasLostWitness } from '../../core/verdict/lost-witness.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import { nodesOfScenario } from '../fewer-nodes.ts';
 import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
@@ -40,7 +42,7 @@ export function conclusionOfRun({
   if (anomaly === undefined) return [];
   // A history that has lost the witness may have lost its faults too, so the failure would seem to need none.
   const isIncomplete = causes.some(({ code }) => code === 'incomplete');
-  if (isIncomplete && anomaly.ops.some((op) => op >= history.length)) return [];
+  if (isIncomplete && hasLostWitness(anomaly, history)) return [];
   return conclusionOf({ history, logs, faults, outages, results, anomaly, nodes: nodesOfScenario(scenario) });
 }
 
