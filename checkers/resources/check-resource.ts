@@ -85,7 +85,8 @@ function illegalRecord(record: RecordHistory, records: Records, failure: Failure
     const create = accesses.findLast(({ kind, op }) => kind === 'create' && op <= against.op) ?? culprit;
     const own: Rules = { ...rules, budget: { steps: EXPLANATION_STEPS_MAX } };
     const proof = smallProof(withSources([create, against, diagnosis.culprit, culprit]), accesses, own);
-    return withSources([...proof, diagnosis.later ?? culprit]);
+    const chosen = withSources([...proof, diagnosis.later ?? culprit]);
+    return [...new Set([...chosen, ...chosen.flatMap((each) => records.addressOf(each) ?? [])])];
   };
   const failedDeletes = (type === 'lost-create' ? records.operations.rejected : [])
     .filter(({ kind, op }) => kind === 'delete' && op > against.op && op < culprit.end && op !== culprit.op)

@@ -82,6 +82,11 @@ export class Records {
     return this.#byKey.get(key) ?? [];
   }
 
+  /** The create that tells which record an operation was sent to, if its own completion names no id. */
+  addressOf(access: Access | KeyedAccess): Access | undefined {
+    return 'key' in access && access.id === undefined ? this.creations.get(access.key)?.first : undefined;
+  }
+
   /** Everything that happened to a record, in the order of invocation. */
   accesses({ id, owners, direct, listings }: RecordHistory): Access[] {
     const all = owners.map(({ first, proofs }): Access => {

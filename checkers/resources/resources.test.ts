@@ -22,6 +22,7 @@ import {
   update,
   updateIf,
 } from './testing/examples.ts';
+import { isValidByBruteForce } from './testing/reference.ts';
 import { resourcesFuzzer } from './testing/resources.fuzz.ts';
 
 const check = (script: Script, ...accept: WeakerPromise[]): CheckResult =>
@@ -56,6 +57,17 @@ describe('anomalies', () => {
       'two-if-match-winners',
       'inconsistent-record',
     ]);
+  });
+
+  it('include the create that tells which record a failed delete has missed', () => {
+    const miss = failed(remove(), 'key-does-not-exist');
+    const [rename, readRenamed] = [timedOut(update({ title: 6 })), read(note(6, 2))].map((op) => ({
+      ...op,
+      key: 2,
+    }));
+    const script = [create(), remove(), create(2), rename, timedOut(remove()), miss, readRenamed];
+    const { ops } = check(script, 'reused-ids').anomalies[0]!;
+    expect(isValidByBruteForce(onlyOps(historyOf(scripted(script)), ops), [])).toBe(false);
   });
 
   it('name the record, the field and only the operations that matter', () => {
