@@ -37,7 +37,11 @@ function put(table: Table, id: string, row: ReadFields | null, owners = table.ow
   return { ...table, rows: { ...table.rows, [id]: row }, owners: { ...table.owners, [id]: owners } };
 }
 
-export function isValidByBruteForce(history: History, accept: readonly WeakerPromise[]): boolean {
+export function isValidByBruteForce(
+  history: History,
+  accept: readonly WeakerPromise[],
+  { allowsDuplicates = false } = {},
+): boolean {
   const events = [...history];
   const ops = events
     .filter(({ type }) => type === 'invoke')
@@ -48,6 +52,11 @@ export function isValidByBruteForce(history: History, accept: readonly WeakerPro
     });
   const ids = [...new Set(ops.flatMap(({ value }) => value.id ?? value.records?.map(({ id }) => id) ?? []))];
   const readsLag = accept.includes('stale-reads');
+  const claims = ops.flatMap(({ value: { contested, fields } }) =>
+    contested && !allowsDuplicates ? [{ [contested]: fields[contested]! }] : [],
+  );
+  const hasNoDuplicate = ({ rows }: Table): boolean =>
+    claims.every((claim) => Object.values(rows).filter((row) => has(row, claim)).length < 2);
   const steps: Step[] = [];
   for (const op of ops) {
     const { from, to, f, type, value } = op;
@@ -82,7 +91,9 @@ export function isValidByBruteForce(history: History, accept: readonly WeakerPro
       add(({ copies: { [from]: copy, ...copies }, rows, owners }) => {
         if (copy === undefined) return [];
         const table = { rows, owners, copies };
-        return [copy.row ? put(table, id, { ...copy.row, ...value.fields }, copy.owners) : table];
+        return copy.row
+          ? [put(table, id, { ...copy.row, ...value.fields }, copy.owners)].filter(hasNoDuplicate)
+          : [table];
       });
     } else if (f === 'update')
       add((table) => {
@@ -92,7 +103,6 @@ export function isValidByBruteForce(history: History, accept: readonly WeakerPro
       });
     const attempts = ops.filter((each) => each.f === 'create' && each.key === op.key && each.type !== 'fail');
     if (op !== attempts[0]) continue;
-    const unique = value.contested && { [value.contested]: value.fields[value.contested]! };
     steps.push({
       from,
       to: Math.min(...attempts.map((each) => each.to)),
@@ -100,8 +110,8 @@ export function isValidByBruteForce(history: History, accept: readonly WeakerPro
         ids
           .filter((each) => attempts.every((attempt) => (attempt.value.id ?? each) === each))
           .filter((each) => !table.rows[each] && (!table.owners[each] || accept.includes('reused-ids')))
-          .filter(() => !unique || !Object.values(table.rows).some((row) => has(row, unique)))
-          .map((each) => put(table, each, value.fields, (table.owners[each] ?? 0) + 1)),
+          .map((each) => put(table, each, value.fields, (table.owners[each] ?? 0) + 1))
+          .filter(hasNoDuplicate),
     });
   }
   return hasOrder(steps);

@@ -1,6 +1,12 @@
 /** Compares the checker of resources with brute force, on servers that are correct, weak or defective. */
 import fc from 'fast-check';
-import { WEAKER_PROMISES, type WeakerPromise } from '../../../src/index.ts';
+import {
+  type CreateValue,
+  type History,
+  type ListValue,
+  WEAKER_PROMISES,
+  type WeakerPromise,
+} from '../../../src/index.ts';
 import { type Fuzzer, fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
@@ -14,16 +20,36 @@ interface Case extends Simulation {
 
 const promises = fc.subarray([...WEAKER_PROMISES]);
 
+/**
+ * The checker decides each id by itself. With reused ids, only a joint order of several ids can prove some
+ * duplicates of a unique value, and the manual states that limit. A duplicate in the final list counts.
+ */
+function mayPass(history: History, accept: readonly WeakerPromise[]): boolean {
+  const allowsDuplicates = accept.includes('reused-ids') && !endsWithDuplicate(history);
+  return isValidByBruteForce(history, accept, { allowsDuplicates });
+}
+
+function endsWithDuplicate(history: History): boolean {
+  const values = [...history].map(({ value }) => value as Partial<CreateValue & ListValue> | null);
+  const records = values.findLast((value) => value?.records !== undefined)?.records ?? [];
+  return values.some((value) => {
+    const field = value?.contested;
+    if (field === undefined) return false;
+    return records.filter(({ fields }) => fields?.[field] === value!.fields![field]).length > 1;
+  });
+}
+
 function difference(sample: Case): string | undefined {
   const { accept, weaknesses, defectRatio } = sample;
   const history = simulatedHistory(sample);
   const { valid, summary, anomalies, examined } = resources({ accept }).check(history, contextOf());
   if (valid === 'unknown' && examined?.count !== 0) return summary;
-  if (isValidByBruteForce(history, accept) === (valid === false)) return `the reference denies: ${summary}`;
+  const isDenied = valid === false ? isValidByBruteForce(history, accept) : !mayPass(history, accept);
+  if (isDenied) return `the reference denies: ${summary}`;
   if (valid === false && defectRatio === 0 && weaknesses.every((each) => accept.includes(each)))
     return `the server keeps its promises, but: ${summary}`;
   const advised = /accept: \[(.*)\]/.exec(summary)?.[1]?.split(', ') as WeakerPromise[] | undefined;
-  if (valid === false && advised && !isValidByBruteForce(history, advised)) return `wrong advice: ${summary}`;
+  if (valid === false && advised && !mayPass(history, advised)) return `wrong advice: ${summary}`;
   const unproven = anomalies.find(({ ops }) => isValidByBruteForce(onlyOps(history, ops), accept));
   return unproven && `the witness ${unproven.ops} is valid by itself: ${unproven.message}`;
 }
