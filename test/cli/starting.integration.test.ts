@@ -60,7 +60,13 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a target file'), () => {
       { nodes: ['n1'] },
     ]);
     expect((await user.run('check runs/latest')).exitCode).toBe(0);
-    expect(await user.runJson('replay runs/latest')).toMatchObject({ comparison: { sameTrace: true } });
+    const replayed = await user.run('replay runs/latest --json');
+    expect(JSON.parse(replayed.stdout)).toMatchObject({ comparison: { sameTrace: true } });
+    // The program may have changed since, so only a replay dates the reason.
+    expect([stderr, replayed.stderr].map((text) => /first recorded.*execSync/.test(text))).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it.each([
