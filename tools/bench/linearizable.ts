@@ -18,8 +18,9 @@ import type { Verdict } from '../../src/core/verdict/verdict.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import { type Parts, rowsOf, selected } from './shared/parts.ts';
+import { peakMb } from './shared/process-memory.ts';
 import { type RegisterLoad, registerHistory } from './shared/register-history.ts';
-import { answer, type Figures, measureInSubprocess, peakMb } from './shared/subprocess.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 type Options = LinearizableOptions & { readonly model: string };
 

@@ -13,6 +13,7 @@ import { DiskVault } from '../../targets/operator/vault/vault.ts';
 import raft, { CONFIG, type RaftMessage, RaftServer, type StateMachine } from '../../targets/raft/index.ts';
 import { TestCluster } from '../../targets/shared/testing/test-cluster.ts';
 import type { Bench, Row } from './main.ts';
+import { peakMb } from './shared/process-memory.ts';
 import { timedDisk } from './shared/timed-disk.ts';
 
 const BYTES = 1e9 * Number(process.env.FAULTLINE_GB ?? 10);
@@ -48,7 +49,7 @@ function operatorOn(env: Env<RaftMessage>, mayBegin: () => boolean, rows: Row[])
       const durableMinutes = minutes();
       read({ ...stored, vault }, verifier(), ({ value, corruption }) => {
         assert(value === true, `the backup is not whole: ${corruption}`);
-        const memoryMb = process.resourceUsage().maxRSS / 1000;
+        const memoryMb = peakMb();
         rows.push({
           what: 'a backup',
           figures: { gb: stored.bytes / 1e9, durableMinutes, verifiedMinutes: minutes(), memoryMb },

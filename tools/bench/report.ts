@@ -12,6 +12,7 @@ import html from '../../reports/html/index.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
 import { History, type ReportInput } from '../../src/index.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
+import { peakMb } from './shared/process-memory.ts';
 
 const SIZES = [10_000, 100_000, 1_000_000, 10_000_000];
 /** Longer runs are this one again and again, as the objects of which it is made would not fit. */
@@ -97,7 +98,7 @@ async function render(opCount: number, file: string): Promise<void> {
   const historyMB = process.memoryUsage().rss / MB;
   writeFileSync(file, await html.render(run));
   const renderMs = cpuMs() - beforeMs;
-  const peakMB = (process.resourceUsage().maxRSS * 1024) / MB;
+  const peakMB = peakMb();
   console.log(JSON.stringify({ renderMs, historyMB, peakMB }));
 }
 

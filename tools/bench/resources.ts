@@ -4,8 +4,9 @@ import { resources } from '../../checkers/resources/index.ts';
 import { simulatedHistory } from '../../checkers/resources/testing/simulated-history.ts';
 import { History, WEAKER_PROMISES, type WeakerPromise } from '../../src/index.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
+import { peakMb } from './shared/process-memory.ts';
 import { registerHistory } from './shared/register-history.ts';
-import { answer, type Figures, measureInSubprocess, peakMb } from './shared/subprocess.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 /** The promises of a resource, all of which its server makes use of. */
 type Load = 'register' | readonly WeakerPromise[];

@@ -11,8 +11,9 @@ import { sessions } from '../../checkers/sessions/index.ts';
 import type { History } from '../../src/core/history/history.ts';
 import type { Checker } from '../../src/core/verdict/checker.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
+import { peakMb } from './shared/process-memory.ts';
 import { replicatedTxns, type TxnLoad } from './shared/replicated-txns.ts';
-import { answer, type Figures, measureInSubprocess, peakMb } from './shared/subprocess.ts';
+import { answer, type Figures, measureInSubprocess } from './shared/subprocess.ts';
 
 type Name = 'read-committed' | 'read-atomic' | 'causal' | 'causal-cc' | 'causal-cm' | 'sessions';
 

@@ -3,7 +3,8 @@
 import type { History } from '../../../src/core/history/history.ts';
 import type { Checker } from '../../../src/core/verdict/checker.ts';
 import { cpuMs, median } from '../main.ts';
-import { type Figures, peakMb } from './subprocess.ts';
+import { peakMb } from './process-memory.ts';
+import type { Figures } from './subprocess.ts';
 
 const REPEATS = 5;
 const STEPS_MAX = 1_000_000;

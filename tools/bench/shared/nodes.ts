@@ -3,7 +3,7 @@
  * measured. Clients run in the benchmark's process.
  */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NodeRunner } from '../../../src/deployments/linux/node-runner.ts';
@@ -21,9 +21,9 @@ import type { Target } from '../../../src/target/target.ts';
 import { cpuMs } from '../main.ts';
 import { freePorts } from './free-ports.ts';
 import { cpuMsOf } from './process-cpu.ts';
+import { peakMb, residentMb } from './process-memory.ts';
 
 const HOST = '127.0.0.1';
-const KB_PER_MB = 1000;
 const POLL_MS = 1;
 const TIMEOUT_MS = 20_000;
 
@@ -105,12 +105,12 @@ export class Nodes<M> {
 
   /** Resident size of the largest node. */
   memoryMb(): number {
-    return Math.max(...this.ids.map((id) => memoryMb(this.of(id).pid!)));
+    return Math.max(...this.ids.map((id) => residentMb(this.of(id).pid!)));
   }
 
   /** The most that this node's process has had resident. */
   peakMemoryMb(id: NodeId): number {
-    return memoryMb(this.of(id).pid!, 'VmHWM');
+    return peakMb(this.of(id).pid!);
   }
 
   async close(): Promise<void> {
@@ -147,11 +147,6 @@ export class Nodes<M> {
       addresses: Object.fromEntries(this.ids.map((each) => [each, this.#address(each)])),
     };
   }
-}
-
-function memoryMb(pid: number, field = 'VmRSS'): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) / KB_PER_MB;
 }
 
 async function found<T>(look: () => T | undefined, message: string): Promise<T> {

@@ -7,8 +7,6 @@ import { fileURLToPath } from 'node:url';
 
 export type Figures = Record<string, number>;
 
-const KB_PER_MB = 1024;
-
 /** Runs the module at `url`, which must call `answer`, with this argument; `flags` are for Node. */
 export function measureInSubprocess(url: string, argument: unknown, flags: readonly string[] = []): Figures {
   const output = execFileSync(process.execPath, [...flags, fileURLToPath(url), JSON.stringify(argument)]);
@@ -19,9 +17,4 @@ export function measureInSubprocess(url: string, argument: unknown, flags: reado
 export function answer<A>(url: string, measure: (argument: A) => Figures): void {
   if (process.argv[1] !== fileURLToPath(url)) return;
   process.stdout.write(JSON.stringify(measure(JSON.parse(process.argv[2]!))));
-}
-
-/** The peak resident memory of this process. */
-export function peakMb(): number {
-  return process.resourceUsage().maxRSS / KB_PER_MB;
 }

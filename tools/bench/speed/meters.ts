@@ -1,6 +1,7 @@
 /** Commands that report their CPU time: a build of faultline, or a peer's program. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { peakMbIn } from '../shared/process-memory.ts';
 import type { Contender, Ending } from './turns.ts';
 
 export const CLI = 'dist/src/cli.js';
@@ -15,14 +16,19 @@ export interface Meter extends Contender {
   usage(ending: Ending): Usage;
 }
 
+type Probed = NodeJS.CpuUsage & { readonly status: string };
+
 /**
  * Preloaded into each command and inherited by its workers; its figures include all threads. A command
  * reports after its own exit handlers. A worker ends by SIGKILL, so it reports with each message that it
  * sends.
  */
 const PROBE = `
-  const report = () =>
-    require('node:fs').writeFileSync('usage/' + process.pid, JSON.stringify(process.resourceUsage()));
+  const report = () => {
+    const fs = require('node:fs');
+    const usage = { ...process.cpuUsage(), status: fs.readFileSync('/proc/self/status', 'utf8') };
+    fs.writeFileSync('usage/' + process.pid, JSON.stringify(usage));
+  };
   for (const name of ['reallyExit', 'send']) {
     const original = process[name]?.bind(process);
     if (original) process[name] = (...all) => (report(), original(...all));
@@ -42,11 +48,11 @@ export function faultlineMeter(root: string, cwd: string, args: readonly string[
     exitCode,
     usage() {
       const usages = readdirSync(reports).map(
-        (pid) => JSON.parse(readFileSync(path.join(reports, pid), 'utf8')) as NodeJS.ResourceUsage,
+        (pid) => JSON.parse(readFileSync(path.join(reports, pid), 'utf8')) as Probed,
       );
       return {
-        cpuS: usages.reduce((sum, usage) => sum + usage.userCPUTime + usage.systemCPUTime, 0) / 1e6,
-        peakMb: Math.max(...usages.map(({ maxRSS }) => maxRSS)) / 1024,
+        cpuS: usages.reduce((sum, usage) => sum + usage.user + usage.system, 0) / 1e6,
+        peakMb: Math.max(...usages.map(({ status }) => peakMbIn(status))),
       };
     },
   };

@@ -35,8 +35,7 @@ const commands: Section = {
         {
           label: ETCD_LOGS,
           row: ETCD_LOGS,
-          // Linux counts the memory of the forking process in a peak, and the EDN history has inflated that.
-          text: '{cpuS} s',
+          text: COMMAND_COST,
           peer: { row: ETCD_LOGS, text: "Porcupine's tests: {peerCpuS} s" },
           goals: [{ text: "The peer's time", of: 'timesPeer', max: 1 }],
         },
