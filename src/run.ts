@@ -71,6 +71,7 @@ import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { elasticPlan } from './run/elastic-plan.ts';
 import { FittedRate } from './run/fitted-rate.ts';
 import { freeCheckResults } from './run/free-checks.ts';
+import { completeCopies } from './run/later-copies.ts';
 import {
   type LearningReports,
   type LearningRequest,
@@ -231,9 +232,11 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
     };
     return withClientCheck(check, complete, () => withNativeFallback({ ...check, scenario }, parts, attempt));
   };
-  return notingChangedFiles(parts, request.onNote?.bind(request), checked).catch((thrown) => {
-    throw mask.error(thrown);
-  });
+  return notingChangedFiles(parts, request.onNote?.bind(request), checked)
+    .finally(() => completeCopies(catalog))
+    .catch((thrown) => {
+      throw mask.error(thrown);
+    });
 }
 
 /**

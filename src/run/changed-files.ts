@@ -80,6 +80,13 @@ export function fileVersion(file: string): string | undefined {
   }
 }
 
+/** The files directly in a directory. */
+export function filesIn(directory: string): string[] {
+  return namesIn(directory)
+    .map((name) => path.join(directory, name))
+    .filter((file) => Boolean(fileVersion(file)));
+}
+
 function isToolDirectory(names: readonly string[]): boolean {
   return TOOL_MARKERS.some((markers) => markers.every((marker) => names.includes(marker)));
 }

@@ -23,6 +23,7 @@ import {
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { PassRecord } from './checked-clients.ts';
+import { endCheck } from './later-copies.ts';
 import { withNativeFallback } from './native-fallback.ts';
 import { UserErrors } from './user-errors.ts';
 import { UserFileChanged, UserFileGuard } from './user-file-guard.ts';
@@ -266,6 +267,6 @@ async function askOwnCluster<T>(
     throw new BadInputError('client-misfit', `${error.message}; ${advice}`, error);
   } finally {
     // A server may write its files late, or only when it stops.
-    await Promise.resolve(cluster.close()).finally(() => guard?.saveChangedFiles());
+    await Promise.resolve(cluster.close()).finally(() => guard && endCheck(guard, request.catalog));
   }
 }

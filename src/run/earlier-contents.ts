@@ -11,6 +11,7 @@ const MIB = 2 ** 20;
 const TOTAL_MIB_MAX = 64;
 const NAMED_MAX = 5;
 const INCOMPLETE = 'The copies are incomplete. Restoring only some files of a database can destroy it.';
+const HOW_TO_RESTORE = 'To restore your files, follow "Your own files" in docs/reference/target-files.md.';
 
 export class EarlierContents {
   readonly #directory: string;
@@ -24,6 +25,10 @@ export class EarlierContents {
   constructor(directory: string, groups: readonly (readonly string[])[]) {
     this.#directory = directory;
     for (const files of groups) this.#read(files);
+  }
+
+  get hasCopies(): boolean {
+    return this.#saved.size > 0;
   }
 
   hasCopy(file: string): boolean {
@@ -49,7 +54,8 @@ export class EarlierContents {
   }
 
   /** Writes copies that only the user can read. The sentences name them, or say why one is missing. */
-  save(files: readonly string[]): string[] {
+  save(files: readonly string[], newFiles: readonly string[]): string[] {
+    const isFirst = !this.hasCopies;
     const saved: string[] = [];
     const failed: string[] = [];
     for (const file of files) {
@@ -61,15 +67,21 @@ export class EarlierContents {
       }
     }
     const summary = `The earlier contents of ${saved.length} files are saved in ${this.#copyDirectory}`;
-    const warning = failed.length > 0 && this.#saved.size > 0 ? [INCOMPLETE] : [];
-    return [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved), ...warning];
+    const warning = failed.length > 0 && this.hasCopies ? [INCOMPLETE] : [];
+    return [
+      ...failed,
+      ...(saved.length > NAMED_MAX ? [summary] : saved),
+      ...warning,
+      ...this.#listNewFiles(newFiles),
+      ...(isFirst && saved.length > 0 ? [HOW_TO_RESTORE] : []),
+    ];
   }
 
   /**
    * Lists the new files beside a saved one, which a restored database would read as its own. The list is not
    * among the copies, because the user copies all of those back.
    */
-  listNewFiles(newFiles: readonly string[]): string[] {
+  #listNewFiles(newFiles: readonly string[]): string[] {
     const directories = new Set([...this.#saved].map((file) => path.dirname(file)));
     const files = newFiles.filter((file) => directories.has(path.dirname(file)));
     if (files.length === 0 || this.#copyDirectory === undefined) return [];

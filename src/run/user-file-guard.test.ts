@@ -2,6 +2,8 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { Catalog } from '../catalog.ts';
+import { completeCopies, endCheck } from './later-copies.ts';
 import { UserFileGuard } from './user-file-guard.ts';
 
 let directory: string;
@@ -61,6 +63,69 @@ it('saves every changed file of a database, also a log and a file that the start
   fs.rmSync(at('store/a/2.ldb'));
   guard.saveChangedFiles();
   expect(notedCopies()).toEqual(['store/a/2.ldb']);
+});
+
+/** The start of a store that rewrites some of its files, and continues in a new one. */
+function guardOfOpenedStores(mayChange = []): UserFileGuard {
+  const stores = ['data/users', 'data/notes'];
+  for (const store of stores) write([`${store}/CURRENT`, `${store}/LOCK`, `${store}/3.log`], 'mine');
+  const guard = new UserFileGuard(directory, mayChange, (text) => notes.push(text));
+  for (const store of stores) {
+    fs.rmSync(at(`${store}/3.log`));
+    write([`${store}/CURRENT`, `${store}/6.log`], '');
+  }
+  guard.begin();
+  return guard;
+}
+
+it('stops when a store writes to a file that its start has created', () => {
+  const guard = guardOfOpenedStores();
+  guard.check('set-up');
+  write(['data/notes/6.log'], 'test');
+  expect(() => guard.check('client')).toThrow(
+    /directory \S*data\/notes has changed.*notes\/3\.log is saved.*To restore.*mayChange: \["data"\]/s,
+  );
+});
+
+it('lets a store under mayChange write', () => {
+  const guard = guardOfOpenedStores(['data']);
+  write(['data/notes/6.log'], 'test');
+  guard.check('client');
+  guard.saveChangedFiles();
+  expect(notes).toEqual([]);
+});
+
+it('completes the copies after a later run of the same command', () => {
+  const catalog = new Catalog();
+  endCheck(guardOfOpenedStores(), catalog);
+  notes.length = 0;
+  fs.rmSync(at('data/notes/LOCK'));
+  completeCopies(new Catalog());
+  expect(notedCopies()).toEqual([]);
+  completeCopies(catalog);
+  expect(notedCopies()).toEqual(['mine']);
+});
+
+it('saves what only the start has changed', () => {
+  guardOfOpenedStores().saveChangedFiles();
+  expect(notedCopies()).toEqual(['mine', 'mine', 'mine', 'mine']);
+});
+
+it.each([
+  ['a directory', ['data/CURRENT', 'data/LOCK'], [], 'data/6.log'],
+  ['a database', ['data/db'], ['data/seed.sql'], 'data/db-wal'],
+  ['a file beside the log', ['config.json'], [], 'server.log'],
+])('does not stop if the start has reset %s', (_, reset, kept, written) => {
+  write([...reset, ...kept], 'mine');
+  const guard = new UserFileGuard(directory, [], () => {});
+  for (const name of reset) {
+    write(['new'], '');
+    fs.renameSync(at('new'), at(name));
+  }
+  write([written], '');
+  guard.begin();
+  write([written], 'test');
+  expect(() => guard.check('client')).not.toThrow();
 });
 
 it('lists the files that have appeared beside a changed one, also after the stop', () => {

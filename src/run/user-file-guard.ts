@@ -4,6 +4,8 @@
  * after their first execution. The guard saves what the file held before. A database may consist of many
  * files, and a part of them is no database, so the guard then saves every other file that has changed too.
  *
+ * The start of a server may rewrite files on purpose, so its changes get copies without a stop.
+ *
  * A hidden file may be data (`.data/db.json`) or a tool's cache (`.eslintcache`). Its change gets a copy and
  * a note, and stops the run only if no copy can be saved.
  */
@@ -15,6 +17,7 @@ import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
 import { fileVersion, newFiles, versionsIn } from './changed-files.ts';
 import { EarlierContents } from './earlier-contents.ts';
+import { OpenedStores } from './opened-stores.ts';
 
 /** A log grows just as an append-only database does, so only its name can tell them apart. */
 const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
@@ -40,14 +43,18 @@ export class UserFileChanged extends BadInputError {}
 export class UserFileGuard {
   readonly #directory: string;
   /** The identity of each guarded file. A file that the server's start replaces is no longer the user's. */
-  readonly #guarded = new Map<string, string>();
+  readonly #guarded = new Map<string, string | undefined>();
   readonly #listing: ReturnType<typeof versionsIn>;
   readonly #onNote: OnNote;
   readonly #earlier: EarlierContents;
   readonly #changed = new Set<string>();
   readonly #versions = new Map<string, string | undefined>();
-  /** The version before the run of each file that has no copy yet, whether or not the file is guarded. */
-  readonly #unsaved = new Map<string, string | undefined>();
+  /** The files that have no copy yet, whether or not they are guarded. */
+  readonly #unsaved = new Set<string>();
+  readonly #isExempt: (file: string) => boolean;
+  /** All files but the logs and caches, whether or not they are still guarded. */
+  readonly #dataFiles: readonly string[];
+  #stores: OpenedStores | undefined;
   /** A client may swallow the error, so every later check repeats it. */
   #stop: UserFileChanged | undefined;
 
@@ -75,35 +82,47 @@ export class UserFileGuard {
     this.#directory = directory;
     const allowed = mayChange.map((each) => path.join(path.resolve(directory, each), '/'));
     const ownOutput = [1, 2].map((fd) => identity(fstatSync(fd)));
+    this.#isExempt = (file) => {
+      // Even a read changes SQLite's shared memory.
+      if (file.endsWith('-shm') || allowed.some((each) => `${file}/`.startsWith(each))) return true;
+      const stats = lstatSync(file, { throwIfNoEntry: false });
+      return !stats?.isFile() || ownOutput.includes(identity(stats));
+    };
     this.#listing = versionsIn(directory);
     const { visible, hidden } = this.#listing;
     for (const file of [...visible.keys(), ...hidden.keys()]) {
-      // Even a read changes SQLite's shared memory.
-      if (file.endsWith('-shm')) continue;
-      if (allowed.some((each) => `${file}/`.startsWith(each))) continue;
-      const stats = lstatSync(file, { throwIfNoEntry: false });
-      if (!stats?.isFile() || ownOutput.includes(identity(stats))) continue;
-      this.#unsaved.set(file, fileVersion(file));
-      if (!LOG_OR_CACHE.test(path.relative(directory, file))) this.#guarded.set(file, identity(stats));
+      if (this.#isExempt(file)) continue;
+      this.#unsaved.add(file);
+      if (!LOG_OR_CACHE.test(path.relative(directory, file))) this.#guarded.set(file, identityOf(file));
     }
+    this.#dataFiles = [...this.#guarded.keys()];
     const groups = [visible, hidden].map((each) =>
       [...each.keys()].filter((file) => this.#guarded.has(file)),
     );
-    const logsAndCaches = [...this.#unsaved.keys()].filter((file) => !this.#guarded.has(file));
+    const logsAndCaches = [...this.#unsaved].filter((file) => !this.#guarded.has(file));
     this.#earlier = new EarlierContents(directory, [...groups, logsAndCaches]);
+  }
+
+  get hasCopies(): boolean {
+    return this.#earlier.hasCopies;
   }
 
   /** Call before the first request, because a server may save a write by replacing its file. */
   begin(): void {
-    for (const [file, known] of this.#guarded) {
-      const stats = lstatSync(file, { throwIfNoEntry: false });
-      if (stats === undefined || identity(stats) !== known) this.#guarded.delete(file);
-    }
+    for (const [file, known] of this.#guarded) if (identityOf(file) !== known) this.#guarded.delete(file);
+    const isTouched = (file: string): boolean => !this.#guarded.has(file) || this.#hasChanged(file);
+    const visible = this.#dataFiles.filter((file) => this.#listing.visible.has(file));
+    const effects = {
+      touched: visible.filter(isTouched),
+      untouched: visible.filter((file) => !isTouched(file)),
+    };
+    this.#stores = new OpenedStores(this.#directory, effects, this.#isExempt);
     this.acceptChanges();
   }
 
   /** The files stay guarded against further changes. */
   acceptChanges(): void {
+    this.#stores?.acceptChanges();
     for (const database of this.#guarded.keys())
       for (const file of [database, `${database}-wal`]) this.#versions.set(file, fileVersion(file));
   }
@@ -117,14 +136,17 @@ export class UserFileGuard {
   check(stage: keyof typeof LEFT_BEHIND): void {
     if (this.#stop !== undefined) throw this.#stop;
     const changed = this.#newlyChanged();
-    if (changed.length === 0) return;
+    const store = this.#stores?.changedStore();
+    if (changed.length === 0 && store === undefined) return;
     const copyLines = this.#save(changed);
-    const file = changed.find((each) => !this.#listing.hidden.has(each) || !this.#earlier.hasCopy(each));
+    const file =
+      changed.find((each) => !this.#listing.hidden.has(each) || !this.#earlier.hasCopy(each)) ?? store;
     if (file === undefined) {
       for (const line of [...copyLines, HIDDEN_FILE_ADVICE]) this.#onNote(line);
       return;
     }
-    const name = this.#dataName(file, changed);
+    const name = this.#dataName(file);
+    const noun = file === store ? 'directory' : 'file';
     const change = fileVersion(file) === undefined ? 'was deleted' : 'has changed';
     const serverAdvice = `use {data}/${path.basename(name)} instead; "prepare" can create or copy it.`;
     const advice =
@@ -135,23 +157,29 @@ export class UserFileGuard {
           ]
         : [`Make the server ${serverAdvice}`];
     const lines = [
-      `the run stopped before its load, because your file ${path.relative('', file)} ${change}`,
-      'That file may hold real data. On local, {dir} is not a copy.',
+      `the run stopped before its load, because your ${noun} ${path.relative('', file)} ${change}`,
+      `That ${noun} may hold real data. On local, {dir} is not a copy.`,
       LEFT_BEHIND[stage],
       ...copyLines,
       ...advice,
-      `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
+      `If tests may write to your ${noun}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
     ];
     this.#stop = new UserFileChanged('client-misfit', lines.join('\n'));
     throw this.#stop;
   }
 
-  /** Saves nothing until a guarded file has changed, so a log that only grows leaves no copy. */
+  /** Saves nothing until a data file has changed, so a log that only grows leaves no copy. */
   #save(changed: readonly string[]): string[] {
-    if (this.#changed.size === 0) return [];
-    const others = [...this.#unsaved.keys()].filter((file) => fileVersion(file) !== this.#unsaved.get(file));
+    if (this.#changed.size === 0 && !this.#dataFiles.some((file) => this.#hasChanged(file))) return [];
+    const others = [...this.#unsaved].filter((file) => this.#hasChanged(file));
     const files = [...changed, ...others].filter((file) => this.#unsaved.delete(file));
-    return [...this.#earlier.save(files), ...this.#earlier.listNewFiles(this.#newFiles())];
+    return this.#earlier.save(files, this.#newFiles());
+  }
+
+  /** Compares a file with its version before the run. */
+  #hasChanged(file: string): boolean {
+    const { visible, hidden } = this.#listing;
+    return fileVersion(file) !== (visible.get(file) ?? hidden.get(file));
   }
 
   #newFiles(): string[] {
@@ -159,16 +187,17 @@ export class UserFileGuard {
     return (['visible', 'hidden'] as const).flatMap((part) => newFiles(this.#listing[part], now[part]));
   }
 
-  /** If several files have changed together, their common subdirectory is the data. Otherwise the file is. */
-  #dataName(file: string, changed: readonly string[]): string {
+  /** If other files of the same top directory have changed, their common directory is the data. */
+  #dataName(file: string): string {
     const name = path.relative(this.#directory, file);
-    const others = changed
-      .filter((each) => each !== file && !WAL_SUFFIX.test(each) && !this.#listing.hidden.has(each))
-      .map((each) => path.relative(this.#directory, each));
-    if (others.length === 0) return name;
-    for (let parent = path.dirname(name); parent !== '.'; parent = path.dirname(parent))
-      if (others.every((each) => each.startsWith(`${parent}/`))) return parent;
-    return name;
+    const top = `${name.split('/')[0]}/`;
+    const others = this.#dataFiles
+      .filter((each) => !WAL_SUFFIX.test(each) && this.#listing.visible.has(each) && this.#hasChanged(each))
+      .map((each) => path.relative(this.#directory, each))
+      .filter((each) => each.startsWith(top));
+    let common = name;
+    while (!others.every((each) => `${each}/`.startsWith(`${common}/`))) common = path.dirname(common);
+    return common;
   }
 
   /** Looks at each file by its path, because a listing that is cut short cannot show a deletion. */
@@ -186,4 +215,9 @@ export class UserFileGuard {
 
 function identity({ dev, ino, birthtimeMs }: Stats): string {
   return `${dev} ${ino} ${birthtimeMs}`;
+}
+
+function identityOf(file: string): string | undefined {
+  const stats = lstatSync(file, { throwIfNoEntry: false });
+  return stats && identity(stats);
 }
