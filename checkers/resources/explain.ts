@@ -16,6 +16,14 @@ import { adviceSentences, faultName, suspectFaults } from './advice.ts';
 import type { AnomalyType } from './anomalies.ts';
 import { type Access, isObservation, type List } from './operations.ts';
 
+/** In these anomalies, the culprit lacks the effect of the access that it contradicts. */
+const MISSED_EFFECTS: ReadonlySet<AnomalyType> = new Set([
+  'lost-create',
+  'lost-update',
+  'stale-read',
+  'deleted-record-returns',
+]);
+
 export interface Diagnosis {
   readonly type: AnomalyType;
   /** The kind of contradiction, which selects the sentence. */
@@ -150,12 +158,14 @@ export function explain(
       (name) => `${resource.name} id ${id}: ${contradiction(history, finding, name)}`,
     ),
   );
+  const isMissed = MISSED_EFFECTS.has(finding.type) && against !== undefined && !isObservation(against);
   return {
     message,
     steps,
     ops,
     detail,
     ...(advice && { advice }),
+    ...(isMissed && { missedOp: completedOp(history, against) }),
     ...(failedDeletes.length > 0 && { failedOps: failedDeletes }),
   };
 }

@@ -59,6 +59,11 @@ describe('anomalies', () => {
     ]);
   });
 
+  it('name the missed write, although a later write of another field has survived', () => {
+    const script = [create(), update({ text: 2 }), update({ title: 3 }), read(note(3, 1))];
+    expect(check(script).anomalies[0]).toMatchObject({ ops: [0, 2, 4, 6], missedOp: 2 });
+  });
+
   it('include the create that tells which record a failed delete has missed', () => {
     const miss = failed(remove(), 'key-does-not-exist');
     const [rename, readRenamed] = [timedOut(update({ title: 6 })), read(note(6, 2))].map((op) => ({

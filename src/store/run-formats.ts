@@ -205,6 +205,7 @@ const anomaly = v.object({
   advice: v.optional(strings),
   ops: numbers,
   failedOps: v.optional(numbers),
+  missedOp: v.optional(number),
   misapplied: v.optional(
     v.object({
       certainty: string,

@@ -76,6 +76,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly ops: readonly number[];
   /** Invocations outside the witness that were reported as failed, but whose effect would explain it. */
   readonly failedOps?: readonly number[];
+  /** The write among `ops` whose effect is missing, if the checker knows it. Conclusions are about it. */
+  readonly missedOp?: number;
   /** The writes that account for a wrong total, if the history identifies any. They need not be in `ops`. */
   readonly misapplied?: Misapplied;
   /** The nodes that served `ops`, where known. Added by faultline; a checker need not set it. */

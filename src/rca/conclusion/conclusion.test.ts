@@ -59,6 +59,26 @@ function conclusionText(input) {
   return sentences.join(' ');
 }
 
+it('is about the write that the checker calls missed, and not about a later one', () => {
+  const history = historyOf([
+    { process: 0, f: 'write', value: 3, fromMs: 0, toMs: 10 },
+    { process: 0, f: 'write', value: 4, fromMs: 20, toMs: 30 },
+    { process: 0, f: 'read', value: null, output: 1, fromMs: 40, toMs: 50 },
+  ]);
+  const anomaly = { type: 'lost-update', message: 'a field is old', ops: [0, 2, 4] };
+  const textOf = (more) =>
+    conclusionText({
+      history,
+      faults: [kill(12)],
+      anomaly: { ...anomaly, ...more },
+      nodes,
+      logs: [],
+      results: [],
+    });
+  expect(textOf({})).toContain('"write 4"');
+  expect(textOf({ missedOp: 0 })).toContain('"write 3"');
+});
+
 describe('a deposed leader that serves a read', () => {
   const cut = { ...partition('21 12 23 32'), untilMs: 7000 };
   const logs = [line('n2', 300, 'became-leader {"term":1}'), line('n1', 900, 'became-leader {"term":2}')];

@@ -31,7 +31,8 @@ function requestOf(history: History, op: number): string {
 /** The witness of a wrong total has all of its terms, and their order does not say which one went wrong. */
 function blamedUpdates(history: History, anomaly: Anomaly, { ops }: Scope): number[] {
   const updates = ops.filter((op) => isUpdate(history, op));
-  const { misapplied } = anomaly;
+  const { misapplied, missedOp } = anomaly;
+  if (missedOp !== undefined) return updates.filter((op) => op === missedOp);
   if (misapplied?.certainty === 'one-of') return [];
   if (misapplied !== undefined)
     return updates.filter((op) => misapplied.writes.some((each) => each.op === op));
@@ -39,7 +40,7 @@ function blamedUpdates(history: History, anomaly: Anomaly, { ops }: Scope): numb
   return (symptom === 'too-high' || symptom === 'too-low') && updates.length > 1 ? [] : updates;
 }
 
-/** The update that the failure is about: one that was repeated, or else the last that was acknowledged. */
+/** The update that the failure is about: of the blamed ones, a repeated one, or else the last acknowledged. */
 export function decisiveUpdate(
   { history, anomaly }: ConclusionInput,
   scope: Scope,
