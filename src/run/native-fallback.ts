@@ -44,13 +44,13 @@ export function noteFallbacks(
   onNote: (text: string) => void,
   { isStored = false } = {},
 ): void {
-  const because = isStored ? 'because when the run was first recorded,' : 'because';
+  const runtime = 'on the native runtime, which is slower and has no line coverage or invariants';
+  const because = isStored
+    ? '. The stored run used that runtime too, and gives this reason: on the Node runtime,'
+    : ', because on the Node runtime';
   for (const { nodes, reason } of scenario.nativeFallbacks ?? [])
     void catalog.once(`native ${scenario.target} ${nodes[0]}`, async () =>
-      onNote(
-        `simulating ${nodes.join(', ')} on the native runtime, which is slower and has no line coverage or ` +
-          `invariants, ${because} on the Node runtime ${reason}`,
-      ),
+      onNote(`simulating ${nodes.join(', ')} ${runtime}${because} ${reason}`),
     );
 }
 

@@ -63,7 +63,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a target file'), () => {
     const replayed = await user.run('replay runs/latest --json');
     expect(JSON.parse(replayed.stdout)).toMatchObject({ comparison: { sameTrace: true } });
     // The program may have changed since, so only a replay dates the reason.
-    expect([stderr, replayed.stderr].map((text) => /first recorded.*execSync/.test(text))).toEqual([
+    expect([stderr, replayed.stderr].map((text) => /The stored run.*execSync/.test(text))).toEqual([
       false,
       true,
     ]);
