@@ -89,7 +89,7 @@ it('a seed with neither test commands nor anything to probe does not count besid
 
 it('incomplete work is unknown', () => {
   expect(reasonsOf([seed(['kill'])], 3)).toEqual(['1 of 3 seeds finished']);
-  expect(reasonsOf([], null)).toEqual(['0 of 1 seed finished']);
+  expect(reasonsOf([], null)).toEqual(['no seed finished']);
   expect(verdictOf({ results: [], errors: ['gone'], planned: 1 }).reasons).toEqual(['gone']);
   expect(verdictOf({ results: [seed([])], planned: null, interrupted: true }).valid).toBe('unknown');
 });

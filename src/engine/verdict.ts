@@ -124,9 +124,9 @@ function incompleteness(set: SeedSet): string[] {
   if (isAbandoned)
     return [`the soak stopped early: the system served no operation in its first ${FAILED_STARTS_MAX} seeds`];
   const ran = results.length + errors.length;
-  const required = planned ?? 1;
   const cause = interrupted ? 'interrupted: ' : '';
-  if (ran < required) return [`${cause}${ran} of ${plural(required, 'seed')} finished`];
+  if (planned === null && ran === 0) return [`${cause}no seed finished`];
+  if (planned !== null && ran < planned) return [`${cause}${ran} of ${plural(planned, 'seed')} finished`];
   return interrupted && planned === null ? [`${cause}the budget was not used up`] : [];
 }
 

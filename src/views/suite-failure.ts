@@ -158,9 +158,12 @@ export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): s
 }
 
 /** The command that runs the seeds of this night again. */
-export function rerunCommand({ file, night, shard }: SuiteOutcome): string {
-  const part = shard ? ` --shard ${shard.number}/${shard.count}` : '';
-  return `npx --no-install faultline suite ${file === undefined ? 'FILE' : quoted(file)} --night ${quoted(night)}${part}`;
+export function rerunCommand({ file, night, shard, givenBudgetS }: SuiteOutcome): string {
+  return [
+    `npx --no-install faultline suite ${file === undefined ? 'FILE' : quoted(file)} --night ${quoted(night)}`,
+    ...(shard ? [`--shard ${shard.number}/${shard.count}`] : []),
+    ...(givenBudgetS === undefined ? [] : [`--budget ${givenBudgetS}s`]),
+  ].join(' ');
 }
 
 /** Only the last argument is shortened, because a path may contain a commit too. */

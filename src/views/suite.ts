@@ -25,7 +25,7 @@ export interface SuiteCell {
   readonly seeds: number | null;
   /** Its faults are sampled per seed. */
   readonly drawsFaults?: boolean;
-  /** The command of its first seed. In an outcome: the one that shows why it is not valid, or null. */
+  /** In an outcome: the command that shows why it is not valid, or null. */
   readonly reproduce?: string | null;
 }
 
@@ -225,6 +225,8 @@ export interface SuiteOutcome {
   readonly name: string;
   /** The path of the suite file, as it was given. */
   readonly file?: string;
+  /** The seconds of `--budget`, if that option replaced the budget of the suite file. */
+  readonly givenBudgetS?: number;
   /** What its seeds derive from. */
   readonly night: string;
   /** Set if this is the outcome of one shard only. */

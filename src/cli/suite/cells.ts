@@ -15,7 +15,6 @@ import { areFaultsDrawn, swarm } from '../../engine/seeds/swarm.ts';
 import type { Cell } from '../../engine/suite/unit.ts';
 import { assemble } from '../../run/assemble.ts';
 import { checkDeployment, isOptIn } from '../../run/capabilities.ts';
-import { reproduceCommand } from '../../run/reproduce.ts';
 import { defaultDeploymentOf, resolveScenario } from '../../run/resolve.ts';
 import { workloadHint } from '../../run/workload-hint.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
@@ -74,8 +73,7 @@ async function regression({ text }: GivenRegression, catalog: Catalog, notes: Se
       'a regression is a simulated run; real ones do not come out the same',
     );
   await assemble(work.scenario, catalog);
-  const reproduce = reproduceCommand(work.scenario);
-  return { id: text, row: text, column: 'regression', isRegression: true, seeds: 1, reproduce, work };
+  return { id: text, row: text, column: 'regression', isRegression: true, seeds: 1, work };
 }
 
 function fromFile(file: string, notes: Set<string>) {
@@ -176,10 +174,16 @@ async function cellOf(
   const column = `${test.name === null ? '' : `${test.name}: `}${faults}${isSimulated({ on }) ? '' : ` on ${on}`}`;
   const id = row + SEPARATOR + column;
   const work = { input, firstSeed: firstSeedOf(night, id) };
-  const first = await swarm(input, work.firstSeed, catalog);
-  await assemble(first, catalog);
-  const [drawsFaults, reproduce] = [areFaultsDrawn(input), reproduceCommand(first)];
-  return { id, row, column, isRegression: false, seeds: test.seeds, drawsFaults, reproduce, work };
+  await assemble(await swarm(input, work.firstSeed, catalog), catalog);
+  return {
+    id,
+    row,
+    column,
+    isRegression: false,
+    seeds: test.seeds,
+    drawsFaults: areFaultsDrawn(input),
+    work,
+  };
 }
 
 /** Differs between suite runs, and is reproducible from the run id. */

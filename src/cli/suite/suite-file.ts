@@ -18,6 +18,8 @@ export interface SuiteFile {
   readonly name: string;
   /** Seconds for all runs; null: until all seeds are done. */
   readonly budgetS: number | null;
+  /** As in `SuiteOutcome`. */
+  readonly givenBudgetS?: number;
   /** Seconds for shrinking one failure. */
   readonly shrinkS: number;
   readonly failFast: boolean;
@@ -89,6 +91,7 @@ export async function readSuite(file: string, budgetMs?: number): Promise<SuiteF
     file,
     name: fields.name ?? path.basename(file).replace(/\.ya?ml$/, ''),
     budgetS,
+    ...(budgetMs !== undefined && { givenBudgetS: budgetMs / 1000 }),
     shrinkS,
     failFast: fields['fail-fast'] === true,
     regressions: entries.flatMap(({ found, line }) => found.map((text) => ({ text, line }))),

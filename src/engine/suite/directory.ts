@@ -41,6 +41,8 @@ export interface OpenRequest extends SuiteDirectories {
   readonly acknowledged: readonly Acknowledgement[];
   /** Seconds for all seeds; null: until they are done. */
   readonly budgetS: number | null;
+  /** As in `SuiteOutcome`. */
+  readonly givenBudgetS?: number;
   cellsOf(night: string): Promise<Cell[]>;
 }
 
@@ -50,7 +52,7 @@ export interface OpenSuite {
 }
 
 export async function openSuite(request: OpenRequest, catalog: Catalog): Promise<OpenSuite> {
-  const { name, file, shard, budgetS, warnings, acknowledged } = request;
+  const { name, file, shard, budgetS, givenBudgetS, warnings, acknowledged } = request;
   const provenance = await provenanceOf(new Date());
   const plan = async (night: string): Promise<PlannedSuite> => {
     const cells = await request.cellsOf(night);
@@ -62,6 +64,7 @@ export async function openSuite(request: OpenRequest, catalog: Catalog): Promise
         version: SUITE_VERSION,
         name,
         file,
+        ...(givenBudgetS !== undefined && { givenBudgetS }),
         night,
         shard,
         cells: plain,

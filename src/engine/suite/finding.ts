@@ -142,7 +142,7 @@ export async function shrunkFinding(
       ...(await descriptionOf({ dir: run.dir, failure: smallest.failure, shrunk: shrinking }, context)),
       ...(await identify(finding, { shrink, ...causesFor(finding, () => smallest, workbench, context) })),
       shrunk: await shrunkView({ smallest, run, file }, store, context),
-      note: isMinimal ? diskNote : 'the budget ran out before shrinking was complete',
+      note: isMinimal ? diskNote : `shrinking was not complete after ${shrinkS} s; raise "shrink"`,
       run: keptRun(smallest),
       kinds: [...new Set(symptoms.map(kindOf))],
     };

@@ -200,6 +200,12 @@ it('each warning names the one test case whose figures it has', () => {
   ]);
 });
 
+it('the command that repeats a night keeps the budget of the command line', () => {
+  expect(rerunCommand(after(['a1', {}, undefined, { file: 'a.yaml', givenBudgetS: 50 }]))).toBe(
+    'npx --no-install faultline suite a.yaml --night n1 --budget 50s',
+  );
+});
+
 it('the command that repeats a night names the suite file', () => {
   expect(rerunCommand(after(['a1', {}, undefined, { file: 'my suite.yaml' }]))).toBe(
     "npx --no-install faultline suite 'my suite.yaml' --night n1",
@@ -287,6 +293,12 @@ describe('a cell whose seeds have passed, but are too few', () => {
       reproduce: null,
       report: null,
     });
+  });
+
+  it('offers no reproduction either if none of its seeds has finished', () => {
+    const stored = { head, dir: 'out', lines: [], triage: mergeTriage([]) };
+    const { cells } = outcomeOf(stored, { previous: null, records: [], errors: [], interrupted: false });
+    expect(cells[1]).toMatchObject({ reason: '0 of 3 seeds finished', reproduce: null });
   });
 
   it('blames the budget beside a failure, unless that failure may have stopped the suite', () => {

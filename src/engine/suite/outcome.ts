@@ -112,6 +112,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     version: SUITE_VERSION,
     name: head.name,
     ...(head.file !== undefined && { file: head.file }),
+    ...(head.givenBudgetS !== undefined && { givenBudgetS: head.givenBudgetS }),
     night: head.night,
     shard: head.shard,
     git: head.provenance.git,
@@ -286,8 +287,7 @@ function cellOutcome(
       : {
           valid,
           reason,
-          // The command of the first seed helps only if that seed has not run.
-          reproduce: (lines.length === 0 ? cell.reproduce : witness?.reproduce) ?? null,
+          reproduce: witness?.reproduce ?? null,
           report: unknownReport(witness, stored),
         };
   return {

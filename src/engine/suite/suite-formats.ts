@@ -206,6 +206,7 @@ export const HEAD_FORMAT = suiteFormat<SuiteHead>(
   v.object({
     name: string,
     file: v.optional(string),
+    givenBudgetS: v.optional(number),
     night: string,
     shard: v.nullable(v.object({ number: shardNumber, count: shardNumber })),
     cells: v.array(v.object(cell)),
@@ -266,6 +267,7 @@ export const TRIAGE_FORMAT = suiteFormat<Triage>(
 export const BASELINE_FORMAT = suiteFormat<Baseline>(
   v.object({
     name: string,
+    givenBudgetS: v.optional(number),
     night: string,
     git: v.nullable(string),
     cells: v.array(v.object({ id: string, valid: verdict, trend: v.optional(v.array(metrics)) })),

@@ -46,6 +46,8 @@ export interface SuiteHead {
   readonly name: string;
   /** The path of the suite file. Suites of earlier versions have none. */
   readonly file?: string;
+  /** As in `SuiteOutcome`. */
+  readonly givenBudgetS?: number;
   readonly night: string;
   /** Null for a whole suite, including a merged one. */
   readonly shard: Shard | null;
