@@ -40,7 +40,7 @@ function blamedUpdates(history: History, anomaly: Anomaly, { ops }: Scope): numb
   return (symptom === 'too-high' || symptom === 'too-low') && updates.length > 1 ? [] : updates;
 }
 
-/** The update that the failure is about: of the blamed ones, a repeated one, or else the last acknowledged. */
+/** The update that the failure is about: one that was repeated, or else the last that was acknowledged. */
 export function decisiveUpdate(
   { history, anomaly }: ConclusionInput,
   scope: Scope,
