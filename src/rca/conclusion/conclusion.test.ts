@@ -376,6 +376,10 @@ describe('the words for other facts', () => {
       [hit('kill', 'n1'), done(0)],
     ],
     [
+      'n1 acknowledged "write 3" on key 7 at 0.010 s. n1 was killed at that moment.',
+      [{ ...hit('kill', 'n1'), atMs: 10.000001 }, done(0)],
+    ],
+    [
       'n1 acknowledged "write 3" on key 7 at 0.010 s. n2 was killed at 0.012 s.',
       [hit('kill', 'n2'), done(0)],
     ],

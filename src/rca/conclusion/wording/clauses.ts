@@ -20,6 +20,8 @@ import { clipped, duration, moment, operationText } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
+/** The simulator puts a nanosecond between an event and the fault that it triggers. */
+const SAME_MOMENT_MS = 0.001;
 const CRASHES: readonly FaultKind[] = [
   'kill',
   'power',
@@ -93,7 +95,7 @@ function whenText(fact: Fact, previous: Fact | undefined): string {
   const isInstant = previous?.kind === 'operation' || previous?.kind === 'election';
   const gapMs = isInstant ? fact.atMs - previous.atMs : Infinity;
   if (gapMs >= SOON_MS) return `at ${moment(fact.atMs)}`;
-  return gapMs === 0 ? 'at that moment' : `${duration(gapMs)} later`;
+  return gapMs < SAME_MOMENT_MS ? 'at that moment' : `${duration(gapMs)} later`;
 }
 
 function summaryText({ records, areNecessary }: FaultSummary): string {
