@@ -50,7 +50,6 @@ import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { unknownIfBlocked } from './run/blocked-connections.ts';
 import { usedCapabilities } from './run/capabilities.ts';
-import { notingChangedFiles } from './run/changed-files.ts';
 import { checkersOf } from './run/checkers.ts';
 import {
   type CheckRequest,
@@ -71,7 +70,6 @@ import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { elasticPlan } from './run/elastic-plan.ts';
 import { FittedRate } from './run/fitted-rate.ts';
 import { freeCheckResults } from './run/free-checks.ts';
-import { completeCopies } from './run/later-copies.ts';
 import {
   type LearningReports,
   type LearningRequest,
@@ -90,6 +88,7 @@ import { type LiveRun, plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
 import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
+import { UserFileBackup } from './run/user-file-backup.ts';
 import { UserFileGuard } from './run/user-file-guard.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
 import {
@@ -214,8 +213,8 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   for (const note of ineffectiveFaults(request.scenario, parts.nemeses, parts.capabilities))
     request.onNote?.(note);
   const mask = maskOf(parts.target.plugin, parts.workload.name);
+  const check = checkRequest(request, catalog, mask);
   const checked = async (): Promise<RunOutcome> => {
-    const check = checkRequest(request, catalog, mask);
     const scenario = await scenarioWithResources(check, parts);
     const isSame = scenario === request.scenario;
     const complete = isSame ? parts : await assemble(scenario, catalog);
@@ -227,16 +226,14 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
       }
       const userErrors = new UserErrors(parts.hasUserCode);
       return userErrors.watch(() =>
-        runAssembled({ ...request, scenario: tried }, complete, userErrors, mask),
+        runAssembled({ ...request, catalog, scenario: tried }, complete, userErrors, mask),
       );
     };
     return withClientCheck(check, complete, () => withNativeFallback({ ...check, scenario }, parts, attempt));
   };
-  return notingChangedFiles(parts, request.onNote?.bind(request), checked)
-    .finally(() => completeCopies(catalog))
-    .catch((thrown) => {
-      throw mask.error(thrown);
-    });
+  return withBackup(check, parts, checked).catch((thrown) => {
+    throw mask.error(thrown);
+  });
 }
 
 /**
@@ -271,11 +268,13 @@ async function withoutRun<T>(
   const parts = await assemble(request.scenario, catalog);
   const mask = maskOf(parts.target.plugin, parts.workload.name);
   const check = checkRequest(request, catalog, mask);
-  return notingChangedFiles(parts, request.onNote?.bind(request), () => work(check, parts)).catch(
-    (thrown) => {
-      throw mask.error(thrown);
-    },
-  );
+  return withBackup(check, parts, () => work(check, parts)).catch((thrown) => {
+    throw mask.error(thrown);
+  });
+}
+
+function withBackup<T>(request: CheckRequest, parts: Parts, work: () => Promise<T>): Promise<T> {
+  return UserFileBackup.of(parts, request.catalog)?.during(work, (text) => request.onNote?.(text)) ?? work();
 }
 
 function checkRequest(request: RunRequest, catalog: Catalog, mask: EnvironmentMask): LearningRequest {
@@ -333,7 +332,7 @@ async function runAssembled(
   };
   const onNote = (text: string): void => request.onNote?.(mask.text(text));
   const watched = { ...request, onNote, ...(request.recorder !== undefined && { onNodeEvent }) };
-  const fileGuard = UserFileGuard.forExistingTests(parts, onNote);
+  const fileGuard = UserFileGuard.forExistingTests(parts, catalog);
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
   const eventCount = parts.deployment.deterministic ? () => cluster.trace?.length ?? 0 : undefined;
@@ -373,12 +372,7 @@ async function runAssembled(
     fileGuard,
   };
   // Checking may take a while, and does not need the cluster.
-  const { durationMs, observed, ...end } = await execute(stage, onLog)
-    .finally(() => cluster.close())
-    .finally(() => {
-      // A server may write its file late, or only when it stops.
-      fileGuard?.saveChangedFiles();
-    });
+  const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const mayCover = extension && !parts.deployment.deterministic && !request.signal?.aborted;
   const scenario = mayCover ? withCoveringPeriod(stage, extension, logs) : periods.scenario;
   const lastWords = cluster.lastWords?.() ?? [];

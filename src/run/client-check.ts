@@ -23,10 +23,10 @@ import {
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { PassRecord } from './checked-clients.ts';
-import { endCheck } from './later-copies.ts';
 import { withNativeFallback } from './native-fallback.ts';
 import { UserErrors } from './user-errors.ts';
-import { UserFileChanged, UserFileGuard } from './user-file-guard.ts';
+import { UserFileChanged } from './user-file-backup.ts';
+import { UserFileGuard } from './user-file-guard.ts';
 
 export interface CheckRequest {
   readonly scenario: Scenario;
@@ -36,8 +36,6 @@ export interface CheckRequest {
   readonly learning?: LearningOptions;
   onPhase?(doing: string): void;
   onNote?(text: string): void;
-  /** Called if the check has changed a file of the user's, and continues. */
-  onFileChanged?(): void;
   /** Starts a cluster that nothing records. */
   start(scenario: Scenario, parts: Parts, userErrors: UserErrors): Promise<Cluster>;
 }
@@ -169,13 +167,8 @@ async function checkedRun<Outcome extends { readonly valid: Verdict }>(
 async function checkClient(request: CheckRequest, parts: Parts, record: PassRecord): Promise<Finding> {
   request.onPhase?.('checking the client');
   record.remove();
-  let hasChangedFile = false;
-  const onFileChanged = (): void => {
-    hasChangedFile = true;
-  };
-  const misfit = await misfitIn({ ...request, onFileChanged }, parts, CHECK_CLIENT);
-  // Only the check saves a copy of the file, so the next command must not skip it.
-  if (misfit === null && !hasChangedFile) record.write();
+  const misfit = await misfitIn(request, parts, CHECK_CLIENT);
+  if (misfit === null) record.write();
   return misfit;
 }
 
@@ -241,10 +234,7 @@ async function askOwnCluster<T>(
   const { scenario, start } = request;
   const { triggers: _triggers, forks: _forks, whatIf: _whatIf, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
-  const guard = UserFileGuard.create(parts, (text) => {
-    request.onFileChanged?.();
-    request.onNote?.(text);
-  });
+  const guard = UserFileGuard.create(parts, request.catalog);
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     if (f === CHECK_CLIENT) request.onPhase?.('checking the client: waiting for the nodes to start');
@@ -266,7 +256,6 @@ async function askOwnCluster<T>(
     const advice = 'if the system has started, the address or a step of the description is the likely cause';
     throw new BadInputError('client-misfit', `${error.message}; ${advice}`, error);
   } finally {
-    // A server may write its files late, or only when it stops.
-    await Promise.resolve(cluster.close()).finally(() => guard && endCheck(guard, request.catalog));
+    await cluster.close();
   }
 }

@@ -6,29 +6,32 @@ import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { messageOf } from '../core/errors.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
 
 const MIB = 2 ** 20;
 const TOTAL_MIB_MAX = 64;
 const NAMED_MAX = 5;
 const INCOMPLETE = 'The copies are incomplete. Restoring only some files of a database can destroy it.';
-const HOW_TO_RESTORE = 'To restore your files, follow "Your own files" in docs/reference/target-files.md.';
+
+interface Content {
+  readonly bytes: Buffer;
+  readonly mode: number;
+}
 
 export class EarlierContents {
   readonly #directory: string;
-  /** The content of each file, or the reason why it is missing. */
-  readonly #contents = new Map<string, Buffer | string>();
+  /** The content of each file that is still to be saved, or the reason why it is missing. */
+  readonly #contents = new Map<string, Content | string>();
   readonly #saved = new Set<string>();
   #copyDirectory: string | undefined;
-  #hasList = false;
+  #list: string | undefined;
+  /** The sentences that nobody has taken yet. */
+  #news: { saved: string[]; failed: string[]; list: string[] } = { saved: [], failed: [], list: [] };
 
   /** Each group of files has the size limit to itself. */
   constructor(directory: string, groups: readonly (readonly string[])[]) {
     this.#directory = directory;
     for (const files of groups) this.#read(files);
-  }
-
-  get hasCopies(): boolean {
-    return this.#saved.size > 0;
   }
 
   hasCopy(file: string): boolean {
@@ -37,43 +40,52 @@ export class EarlierContents {
 
   /** Reads the smallest files first, so that one archive or binary cannot displace all the others. */
   #read(files: readonly string[]): void {
-    const sized = files.map((file) => ({
-      file,
-      bytes: statSync(file, { throwIfNoEntry: false })?.size ?? 0,
-    }));
+    const sized = files.map((file) => {
+      const { size = 0, mode = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
+      return { file, size, mode };
+    });
     const tooLarge = `faultline retains only the smallest files, up to ${TOTAL_MIB_MAX} MiB in all`;
     let totalBytes = 0;
-    for (const { file, bytes } of sized.sort((a, b) => a.bytes - b.bytes)) {
-      totalBytes += bytes;
+    for (const { file, size, mode } of sized.sort((a, b) => a.size - b.size)) {
+      totalBytes += size;
       try {
-        this.#contents.set(file, totalBytes > TOTAL_MIB_MAX * MIB ? tooLarge : readFileSync(file));
+        const fits = totalBytes <= TOTAL_MIB_MAX * MIB;
+        this.#contents.set(file, fits ? { bytes: readFileSync(file), mode } : tooLarge);
       } catch (error) {
         this.#contents.set(file, messageOf(error));
       }
     }
   }
 
-  /** Writes copies that only the user can read. The sentences name them, or say why one is missing. */
-  save(files: readonly string[], newFiles: readonly string[]): string[] {
-    const isFirst = !this.hasCopies;
-    const saved: string[] = [];
-    const failed: string[] = [];
+  /** Writes one copy of each file, into a directory that only the user can read. */
+  save(files: readonly string[], newFiles: readonly string[]): void {
     for (const file of files) {
+      const content = this.#contents.get(file);
+      if (content === undefined) continue;
+      this.#contents.delete(file);
       const subject = `The earlier content of ${path.relative('', file)}`;
       try {
-        saved.push(`${subject} is saved as ${this.#writeCopy(file)}`);
+        this.#news.saved.push(`${subject} is saved as ${this.#writeCopy(file, content)}`);
       } catch (error) {
-        failed.push(`${subject} is not saved: ${messageOf(error)}`);
+        this.#news.failed.push(`${subject} is not saved: ${messageOf(error)}`);
       }
     }
+    this.#listNewFiles(newFiles);
+  }
+
+  /** The sentences name the new copies, or say why one is missing. */
+  takeSentences(): string[] {
+    const { saved, failed, list } = this.#news;
+    this.#news = { saved: [], failed: [], list: [] };
     const summary = `The earlier contents of ${saved.length} files are saved in ${this.#copyDirectory}`;
-    const warning = failed.length > 0 && this.hasCopies ? [INCOMPLETE] : [];
+    const warning = failed.length > 0 && this.#saved.size > 0 ? [INCOMPLETE] : [];
+    const isFirst = saved.length > 0 && saved.length === this.#saved.size;
+    const lines = [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved), ...warning, ...list];
+    if (!isFirst) return lines;
+    const command = `cp -R ${quoted(`${this.#copyDirectory}/.`)} ${quoted(this.#directory)}`;
     return [
-      ...failed,
-      ...(saved.length > NAMED_MAX ? [summary] : saved),
-      ...warning,
-      ...this.#listNewFiles(newFiles),
-      ...(isFirst && saved.length > 0 ? [HOW_TO_RESTORE] : []),
+      ...lines,
+      `To restore, read "Your own files" in docs/reference/target-files.md, and run: ${command}`,
     ];
   }
 
@@ -81,28 +93,29 @@ export class EarlierContents {
    * Lists the new files beside a saved one, which a restored database would read as its own. The list is not
    * among the copies, because the user copies all of those back.
    */
-  #listNewFiles(newFiles: readonly string[]): string[] {
+  #listNewFiles(newFiles: readonly string[]): void {
     const directories = new Set([...this.#saved].map((file) => path.dirname(file)));
     const files = newFiles.filter((file) => directories.has(path.dirname(file)));
-    if (files.length === 0 || this.#copyDirectory === undefined) return [];
+    if (files.length === 0 && this.#list === undefined) return;
     const list = `${this.#copyDirectory}-new-files.txt`;
-    const isAnnounced = this.#hasList;
+    const text = files.map((file) => `${file}\n`).join('');
     try {
-      writeFileSync(list, `${files.join('\n')}\n`, { mode: 0o600, flag: isAnnounced ? 'w' : 'wx' });
+      writeFileSync(list, text, { mode: 0o600, flag: this.#list === undefined ? 'wx' : 'w' });
     } catch (error) {
-      return [`The list of new files is not saved: ${messageOf(error)}`];
+      this.#news.list = [`The list of new files is not saved: ${messageOf(error)}`];
+      return;
     }
-    this.#hasList = true;
-    return isAnnounced ? [] : [`Before you restore a copy, move away the new files that ${list} lists.`];
+    if (this.#list === undefined)
+      this.#news.list = [`Before you restore a copy, move away the new files that ${list} lists.`];
+    this.#list = list;
   }
 
-  #writeCopy(file: string): string {
-    const content = this.#contents.get(file)!;
+  #writeCopy(file: string, content: Content | string): string {
     if (typeof content === 'string') throw new Error(content);
     this.#copyDirectory ??= mkdtempSync(path.join(tmpdir(), 'saved-by-faultline-'));
     const copy = path.join(this.#copyDirectory, path.relative(this.#directory, file));
     mkdirSync(path.dirname(copy), { recursive: true });
-    writeFileSync(copy, content);
+    writeFileSync(copy, content.bytes, { mode: content.mode });
     this.#saved.add(file);
     return copy;
   }

@@ -1,24 +1,23 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { beforeEach, expect, it, vi } from 'vitest';
-import { Catalog } from '../catalog.ts';
-import { completeCopies, endCheck } from './later-copies.ts';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { UserFileBackup } from './user-file-backup.ts';
 import { UserFileGuard } from './user-file-guard.ts';
+import { UserFiles } from './user-files.ts';
 
 let directory: string;
-let notes: string[];
 const at = (name: string): string => path.join(directory, name);
 
 beforeEach(() => {
-  notes = [];
-  directory = fs.mkdtempSync(path.join(tmpdir(), 'faultline-guard-'));
-  fs.mkdirSync(at('.tmp'));
-  vi.stubEnv('TMPDIR', at('.tmp'));
-  for (const name of ['a.json', 'db', 'db-wal']) fs.writeFileSync(at(name), `old ${name}`);
+  const root = fs.mkdtempSync(path.join(tmpdir(), 'faultline-guard-'));
+  directory = path.join(root, 'project');
+  fs.mkdirSync(path.join(root, 'tmp'));
+  vi.stubEnv('TMPDIR', path.join(root, 'tmp'));
+  for (const name of ['a.json', 'db', 'db-wal']) write([name], `old ${name}`);
   return () => {
     vi.unstubAllEnvs();
-    fs.rmSync(directory, { recursive: true });
+    fs.rmSync(root, { recursive: true });
   };
 });
 
@@ -29,162 +28,182 @@ function write(names: readonly string[], content: string): void {
   }
 }
 
-function notedCopies(): string[] {
-  return notes
-    .flatMap((line) => line.split(' saved as ')[1] ?? [])
-    .map((copy) => fs.readFileSync(copy, 'utf8'));
+const backupOf = ({ mayChange = [], run = '' } = {}) =>
+  new UserFileBackup(new UserFiles(directory, mayChange, run));
+
+/** What the user is told about a run that makes these changes: its notes, and its error after `STOP`. */
+async function told(changes: () => void, backup = backupOf()): Promise<string> {
+  const texts: string[] = [];
+  await backup
+    .during(
+      async () => changes(),
+      (text) => texts.push(text),
+    )
+    .catch((error) => texts.push(`STOP ${error.message}`));
+  return texts.join('\n');
 }
 
-function startedGuard(): UserFileGuard {
-  const guard = new UserFileGuard(directory, [], (text) => notes.push(text));
-  guard.begin();
-  return guard;
+/** The same for a run whose start and first request make these changes. */
+function toldAfterCheck({ start = () => {}, request, end = () => {} }, backup = backupOf()): Promise<string> {
+  return told(() => {
+    const guard = new UserFileGuard(backup);
+    start();
+    guard.begin();
+    request();
+    try {
+      guard.check('client');
+    } finally {
+      end();
+    }
+  }, backup);
 }
 
-it('saves a deleted file, and a database together with its write-ahead log', () => {
-  const guard = startedGuard();
-  fs.rmSync(at('a.json'));
-  fs.appendFileSync(at('db-wal'), 'new');
-  guard.saveChangedFiles();
-  guard.saveChangedFiles();
-  expect(notedCopies()).toEqual(['old a.json', 'old db', 'old db-wal']);
+const copiesIn = (text: string): string[] =>
+  [...text.matchAll(/saved as (\S+)/g)].map(([, copy]) => fs.readFileSync(copy!, 'utf8'));
+
+describe('a run without a check', () => {
+  it('saves a deleted file, and a database together with its write-ahead log', async () => {
+    const text = await told(() => {
+      fs.rmSync(at('a.json'));
+      fs.appendFileSync(at('db-wal'), 'new');
+    });
+    expect(copiesIn(text)).toEqual(['old a.json', 'old db', 'old db-wal']);
+    expect(text).toMatch(/^\S*a\.json, \S*db-wal changed during the run.*mayChange.*cp -R/s);
+  });
+
+  it('adds to the copies of an earlier run, and names a file only once', async () => {
+    const backup = backupOf();
+    const first = await told(() => write(['a.json'], 'first'), backup);
+    expect(await told(() => write(['a.json'], 'the second'), backup)).toBe('');
+    const third = await told(() => write(['db'], ''), backup);
+    const directories = [first, third].map((text) => path.dirname(/saved as (\S+)/.exec(text)![1]!));
+    expect(directories[1]).toBe(directories[0]);
+    expect(copiesIn(`${first}\n${third}`)).toEqual(['old a.json', 'old db', 'old db-wal']);
+  });
+
+  it('saves a private file as a private one', async () => {
+    fs.chmodSync(at('a.json'), 0o600);
+    const text = await told(() => write(['a.json'], ''));
+    expect(fs.statSync(/saved as (\S+)/.exec(text)![1]!).mode & 0o777).toBe(0o600);
+  });
+
+  it('says nothing about files under mayChange, or about the directory of a suite', async () => {
+    const files = ['dist/a.js', 'night/suite.json', 'night/results.jsonl'];
+    write(files, 'old');
+    expect(await told(() => write([...files, 'dist/b.js'], ''), backupOf({ mayChange: ['dist'] }))).toBe('');
+  });
 });
 
-it('saves every changed file of a database, also a log and a file that the start has replaced', () => {
+it('stops for a path beside {dir} that the target names, and keeps its copy among the others', async () => {
+  write(['../data/deep/db', '../unnamed'], 'mine');
+  const backup = backupOf({ run: '"server --dir={dir}/../data -v"' });
+  const text = await toldAfterCheck({ request: () => write(['../data/deep/db', '../unnamed'], '') }, backup);
+  expect(text).toMatch(/^STOP.*\{data\}\/data instead of \{dir\}\/\.\.\/data;.*mayChange: \["\.\.\/data"\]/s);
+  expect(text).toMatch(/saved as \S*saved-by-faultline-\w+\/data\/deep\/db\n/);
+  expect(text.split(' ').at(-1)).toBe(path.dirname(directory));
+  expect(copiesIn(text)).toEqual(['mine']);
+});
+
+it('saves every changed file of a database, also a log and what the start or the end has deleted', async () => {
   const names = ['store/a/CURRENT', 'store/b/CURRENT', 'store/a/1.log', 'store/a/MANIFEST', 'store/a/2.ldb'];
   for (const name of names) write([name], name);
-  const guard = new UserFileGuard(directory, [], (text) => notes.push(text));
-  fs.rmSync(at('store/a/MANIFEST'));
-  guard.begin();
-  write(names.slice(0, 3), '');
-  expect(() => guard.check('client')).toThrow(
-    /1\.log is saved.*MANIFEST is saved.*use \{data\}\/store instead.*mayChange: \["store"\]/s,
-  );
-  fs.rmSync(at('store/a/2.ldb'));
-  guard.saveChangedFiles();
-  expect(notedCopies()).toEqual(['store/a/2.ldb']);
+  const text = await toldAfterCheck({
+    start: () => fs.rmSync(at('store/a/MANIFEST')),
+    request: () => write(names.slice(0, 3), ''),
+    end: () => fs.rmSync(at('store/a/2.ldb')),
+  });
+  expect(text).toMatch(/^STOP.*use \{data\}\/store instead.*mayChange: \["store"\]/s);
+  expect(copiesIn(text).sort()).toEqual(names.toSorted());
 });
 
-/** The start of a store that rewrites some of its files, and continues in a new one. */
-function guardOfOpenedStores(mayChange = []): UserFileGuard {
-  const stores = ['data/users', 'data/notes'];
-  for (const store of stores) write([`${store}/CURRENT`, `${store}/LOCK`, `${store}/3.log`], 'mine');
-  const guard = new UserFileGuard(directory, mayChange, (text) => notes.push(text));
-  for (const store of stores) {
-    fs.rmSync(at(`${store}/3.log`));
-    write([`${store}/CURRENT`, `${store}/6.log`], '');
-  }
-  guard.begin();
-  return guard;
-}
+describe('a store whose start continues in a new file', () => {
+  beforeEach(() => write(['data/notes/MANIFEST-2', 'data/notes/LOCK'], 'mine'));
+  const start = () => {
+    fs.rmSync(at('data/notes/MANIFEST-2'));
+    write(['data/notes/6.log'], '');
+  };
+  const request = () => write(['data/notes/6.log'], 'test');
 
-it('stops when a store writes to a file that its start has created', () => {
-  const guard = guardOfOpenedStores();
-  guard.check('set-up');
-  write(['data/notes/6.log'], 'test');
-  expect(() => guard.check('client')).toThrow(
-    /directory \S*data\/notes has changed.*notes\/3\.log is saved.*To restore.*mayChange: \["data"\]/s,
-  );
-});
+  it('stops the run when it is written to', async () => {
+    const text = await toldAfterCheck({ start, request }, backupOf({ run: 'server {dir}/data' }));
+    expect(text).toMatch(/^STOP.*directory \S*data\/notes has changed.*mayChange: \["data"\]/s);
+    expect(copiesIn(text)).toEqual(['mine']);
+  });
 
-it('lets a store under mayChange write', () => {
-  const guard = guardOfOpenedStores(['data']);
-  write(['data/notes/6.log'], 'test');
-  guard.check('client');
-  guard.saveChangedFiles();
-  expect(notes).toEqual([]);
-});
+  it('gets copies without a stop if it is only opened', async () => {
+    const text = await toldAfterCheck({ start, request: () => {} });
+    expect([text.includes('STOP'), copiesIn(text)]).toEqual([false, ['mine']]);
+  });
 
-it('completes the copies after a later run of the same command', () => {
-  const catalog = new Catalog();
-  endCheck(guardOfOpenedStores(), catalog);
-  notes.length = 0;
-  fs.rmSync(at('data/notes/LOCK'));
-  completeCopies(new Catalog());
-  expect(notedCopies()).toEqual([]);
-  completeCopies(catalog);
-  expect(notedCopies()).toEqual(['mine']);
-});
-
-it('saves what only the start has changed', () => {
-  guardOfOpenedStores().saveChangedFiles();
-  expect(notedCopies()).toEqual(['mine', 'mine', 'mine', 'mine']);
+  it('may be written to under mayChange', async () => {
+    expect(await toldAfterCheck({ start, request }, backupOf({ mayChange: ['data'] }))).toBe('');
+  });
 });
 
 it.each([
-  ['a directory', ['data/CURRENT', 'data/LOCK'], [], 'data/6.log'],
+  ['a whole directory', ['data/CURRENT', 'data/LOCK'], [], 'data/6.log'],
   ['a database', ['data/db'], ['data/seed.sql'], 'data/db-wal'],
-  ['a file beside the log', ['config.json'], [], 'server.log'],
-])('does not stop if the start has reset %s', (_, reset, kept, written) => {
-  write([...reset, ...kept], 'mine');
-  const guard = new UserFileGuard(directory, [], () => {});
-  for (const name of reset) {
-    write(['new'], '');
-    fs.renameSync(at('new'), at(name));
-  }
-  write([written], '');
-  guard.begin();
-  write([written], 'test');
-  expect(() => guard.check('client')).not.toThrow();
+  ['a file beside its log', ['dist/b.js'], ['dist/a.js'], 'dist/server.log'],
+])('does not stop if the start has replaced %s', async (_, replaced, retained, written) => {
+  write([...replaced, ...retained], 'mine');
+  const start = () => {
+    for (const name of replaced) {
+      write(['new'], '');
+      fs.renameSync(at('new'), at(name));
+    }
+    write([written], '');
+  };
+  expect(await toldAfterCheck({ start, request: () => write([written], 'test') })).not.toContain('STOP');
 });
 
-it('lists the files that have appeared beside a changed one, also after the stop', () => {
+it('lists the files that have appeared beside a changed one, also after the stop', async () => {
   write(['store/db'], 'mine');
-  const guard = startedGuard();
-  write(['store/db', 'store/db-wal', 'unrelated/new'], 'test');
-  guard.saveChangedFiles();
-  write(['store/db-shm'], 'test');
-  guard.saveChangedFiles();
-  const lists = notes.flatMap((line) => /new files that (.*) lists/.exec(line)?.[1] ?? []);
-  expect(lists.map((list) => fs.readFileSync(list, 'utf8').trim().split('\n').sort())).toEqual([
-    [at('store/db-shm'), at('store/db-wal')],
-  ]);
+  const text = await toldAfterCheck({
+    request: () => write(['store/db', 'store/db-wal', 'unrelated/new'], 'a test'),
+    end: () => write(['store/db-shm'], 'test'),
+  });
+  const list = fs.readFileSync(/new files that (.*) lists/.exec(text)![1]!, 'utf8');
+  expect(list.trim().split('\n').sort()).toEqual([at('store/db-shm'), at('store/db-wal')]);
 });
 
-it('neither stops nor saves if only a log has changed', () => {
+it.each([
+  ['nothing', []],
+  ['only a log', ['server.log']],
+])('neither stops nor saves if %s has changed', async (_, names) => {
   write(['server.log'], 'old');
-  const guard = startedGuard();
-  write(['server.log'], 'old and new');
-  guard.check('client');
-  guard.saveChangedFiles();
-  expect(fs.readdirSync(at('.tmp'))).toEqual([]);
+  expect(await toldAfterCheck({ request: () => write(names, 'old and new') })).not.toContain('STOP');
+  expect(fs.readdirSync(tmpdir())).toEqual([]);
 });
 
-it('leaves no copy if nothing has changed', () => {
-  startedGuard().check('tests');
-  expect(fs.readdirSync(at('.tmp'))).toEqual([]);
-});
-
-it('says which file was too large to save', () => {
+it('says which file was too large to save', async () => {
   fs.truncateSync(at('a.json'), 65 * 2 ** 20);
-  const guard = startedGuard();
-  for (const name of ['a.json', 'db']) fs.writeFileSync(at(name), '');
-  expect(() => guard.check('tests')).toThrow(/a\.json is not saved.*64 MiB.*db is saved as.*incomplete/s);
+  expect(await toldAfterCheck({ request: () => write(['a.json', 'db'], '') })).toMatch(
+    /^STOP.*a\.json is not saved.*64 MiB.*db is saved as.*incomplete/s,
+  );
 });
 
-it('saves hidden files without a stop, and ignores the declared directories of tools', () => {
+it('saves hidden files without a stop, and ignores the declared directories of tools', async () => {
   const data = ['.db', '.data/db.json', 'app/.state/deep/db'];
   const ofTools = ['.a/CACHEDIR.TAG', '.a/v/x', '.b/pyvenv.cfg', '.c/HEAD', '.c/objects/x', '.c/refs/x'];
   write(data, 'mine');
   write(ofTools, 'tool');
-  const guard = startedGuard();
-  write([...data, ...ofTools], '');
-  guard.check('tests');
-  expect(notedCopies()).toEqual(['mine', 'mine', 'mine']);
+  const text = await toldAfterCheck({ request: () => write([...data, ...ofTools], '') });
+  expect([text.includes('STOP'), copiesIn(text)]).toEqual([false, ['mine', 'mine', 'mine']]);
 });
 
-it('stops for a hidden file that is too large to save', () => {
+it('stops for a hidden file that is too large to save', async () => {
   write(['.db'], '');
   fs.truncateSync(at('.db'), 65 * 2 ** 20);
-  const guard = startedGuard();
-  write(['.db'], '');
-  expect(() => guard.check('client')).toThrow(/\.db has changed.*not saved/s);
+  expect(await toldAfterCheck({ request: () => write(['.db'], '') })).toMatch(
+    /^STOP.*\.db has changed.*not saved/s,
+  );
 });
 
-it('sees deletions although a hidden directory exceeds the limit of the scan', () => {
+it('sees deletions although a hidden directory exceeds the limit of the scan', async () => {
   write(['.db', 'app/data/db', '.big/x'], 'mine');
   for (let i = 0; i < 2000; i++) fs.linkSync(at('.big/x'), at(`.big/${i}`));
-  const guard = startedGuard();
-  for (const name of ['.db', 'app/data/db']) fs.rmSync(at(name));
-  expect(() => guard.check('tests')).toThrow(/data\/db was deleted.*\.db is saved.*Your tests run in/s);
+  const request = () => {
+    for (const name of ['.db', 'app/data/db']) fs.rmSync(at(name));
+  };
+  expect(await toldAfterCheck({ request })).toMatch(/^STOP.*data\/db was deleted.*\.db is saved/s);
 });

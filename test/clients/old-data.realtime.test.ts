@@ -120,6 +120,17 @@ it('saves a copy at the end if the tests change a file only after their first ex
   expect(readFileSync(/saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe('mine');
 });
 
+it('saves a copy if no check precedes the load', async () => {
+  const user = new InProcessUser({
+    'target.yaml': TARGET.replace('{ http:', '{ check: false, http:'),
+    'server.mjs': SERVER,
+    'db.txt': ' ',
+  });
+  const { stderr } = await user.run('test target.yaml --on local -t 0.5 --no-report');
+  expect(user.read('db.txt')).toMatch(/\d/);
+  expect(readFileSync(/saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe(' ');
+});
+
 it('saves a hidden file at every command whose check changes it', async () => {
   const user = new InProcessUser({ 'target.yaml': TARGET.replace('db.txt', '.db'), 'server.mjs': SERVER });
   for (const content of ['', ' ']) {
