@@ -231,9 +231,11 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
     };
     return withClientCheck(check, complete, () => withNativeFallback({ ...check, scenario }, parts, attempt));
   };
-  return withBackup(check, parts, checked).catch((thrown) => {
+  const outcome = await withBackup(check, parts, checked).catch((thrown) => {
     throw mask.error(thrown);
   });
+  const userFileCopies = UserFileBackup.of(parts, catalog)?.copyDirectory;
+  return userFileCopies ? { ...outcome, evidence: { ...outcome.evidence, userFileCopies } } : outcome;
 }
 
 /**

@@ -25,7 +25,9 @@ type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 
 /** The warnings that every run gets, whether it is a single run, a seed or the check of a fix. */
 export function commonWarnings(valid: Verdict, run: WarnedRun): string[] {
+  const copies = run.evidence?.userFileCopies;
   return [
+    ...(copies === undefined ? [] : [`files of yours have changed; their earlier contents are in ${copies}`]),
     ...egressWarnings(run.evidence?.egress),
     ...undecodedLinkWarnings(valid, run),
     // The notes in a reproduction file describe the system as it was, which may have been fixed since.

@@ -34,6 +34,10 @@ export class EarlierContents {
     for (const files of groups) this.#read(files);
   }
 
+  get copyDirectory(): string | undefined {
+    return this.#copyDirectory;
+  }
+
   hasCopy(file: string): boolean {
     return this.#saved.has(file);
   }
@@ -77,11 +81,11 @@ export class EarlierContents {
   takeSentences(): string[] {
     const { saved, failed, list } = this.#news;
     this.#news = { saved: [], failed: [], list: [] };
-    const summary = `The earlier contents of ${saved.length} files are saved in ${this.#copyDirectory}`;
+    const summary = `The earlier contents of ${saved.length} existing files are saved in ${this.#copyDirectory}`;
     const warning = failed.length > 0 && this.#saved.size > 0 ? [INCOMPLETE] : [];
     const isFirst = saved.length > 0 && saved.length === this.#saved.size;
     const lines = [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved), ...warning, ...list];
-    if (!isFirst) return lines;
+    if (!isFirst || failed.length > 0) return lines;
     const command = `cp -R ${quoted(`${this.#copyDirectory}/.`)} ${quoted(this.#directory)}`;
     return [
       ...lines,

@@ -15,8 +15,7 @@ import { UserFiles } from './user-files.ts';
 const NAMED_MAX = 5;
 /** In WAL mode, SQLite writes to a new file, and changes the database only later. */
 export const WAL_SUFFIX = /-wal$/;
-const IF_HARMLESS =
-  'If they hold no real data, list them under "mayChange". Otherwise keep test data in {data}.';
+const IF_HARMLESS = 'Keep test data in {data}, and list each file that holds no real data under "mayChange".';
 
 /** A command has one catalog. The backups are by the file of the target. */
 const backups = new WeakMap<Catalog, Map<string, UserFileBackup>>();
@@ -67,6 +66,11 @@ export class UserFileBackup {
     ]);
   }
 
+  /** Undefined until a file is saved. */
+  get copyDirectory(): string | undefined {
+    return this.#earlier.copyDirectory;
+  }
+
   hasCopy(file: string): boolean {
     return this.#earlier.hasCopy(file);
   }
@@ -107,7 +111,8 @@ export class UserFileBackup {
     const more = files.length > NAMED_MAX ? ` and ${files.length - NAMED_MAX} more` : '';
     return [
       `${names.join(', ')}${more} changed during the run; on local, {dir} is your directory, not a copy`,
-      ...(copies.length > 0 ? [IF_HARMLESS, ...copies] : []),
+      IF_HARMLESS,
+      ...copies,
     ];
   }
 }

@@ -98,7 +98,7 @@ it('stops for a path beside {dir} that the target names, and keeps its copy amon
   write(['../data/deep/db', '../unnamed'], 'mine');
   const backup = backupOf({ run: '"server --dir={dir}/../data -v"' });
   const text = await toldAfterCheck({ request: () => write(['../data/deep/db', '../unnamed'], '') }, backup);
-  expect(text).toMatch(/^STOP.*\{data\}\/data instead of \{dir\}\/\.\.\/data;.*mayChange: \["\.\.\/data"\]/s);
+  expect(text).toMatch(/^STOP.*\{data\} instead of \{dir\}\/\.\.\/data\..*mayChange: \["\.\.\/data"\]/s);
   expect(text).toMatch(/saved as \S*saved-by-faultline-\w+\/data\/deep\/db\n/);
   expect(text.split(' ').at(-1)).toBe(path.dirname(directory));
   expect(copiesIn(text)).toEqual(['mine']);
@@ -112,7 +112,7 @@ it('saves every changed file of a database, also a log and what the start or the
     request: () => write(names.slice(0, 3), ''),
     end: () => fs.rmSync(at('store/a/2.ldb')),
   });
-  expect(text).toMatch(/^STOP.*use \{data\}\/store instead.*mayChange: \["store"\]/s);
+  expect(text).toMatch(/^STOP.*use \{data\} instead.*mayChange: \["store"\]/s);
   expect(copiesIn(text).sort()).toEqual(names.toSorted());
 });
 
@@ -175,10 +175,10 @@ it.each([
   expect(fs.readdirSync(tmpdir())).toEqual([]);
 });
 
-it('says which file was too large to save', async () => {
+it('says which file was too large to save, and then offers no command to restore', async () => {
   fs.truncateSync(at('a.json'), 65 * 2 ** 20);
   expect(await toldAfterCheck({ request: () => write(['a.json', 'db'], '') })).toMatch(
-    /^STOP.*a\.json is not saved.*64 MiB.*db is saved as.*incomplete/s,
+    /^STOP.*a\.json is not saved.*64 MiB.*db is saved as.*incomplete[^\n]*$/s,
   );
 });
 

@@ -90,8 +90,12 @@ export class UserFileGuard {
     const [noun, subject] = this.#listing.has(file) ? ['file', file] : ['directory', path.dirname(file)];
     const change = fileVersion(subject) === undefined ? 'was deleted' : 'has changed';
     const others = changed.filter((each) => !this.#listing.isHidden(each) && !files.isLogOrCache(each));
-    const name = path.relative(files.directory, files.dataPath(subject, others));
-    const serverAdvice = `use {data}/${path.basename(name)} instead of {dir}/${name}; "prepare" can create or copy it.`;
+    const data = files.dataPath(subject, others);
+    const name = path.relative(files.directory, data);
+    const serverAdvice =
+      fileVersion(data) === ''
+        ? `use {data} instead of {dir}/${name}.`
+        : `use {data}/${path.basename(name)} instead of {dir}/${name}; "prepare" can create or copy it.`;
     const advice =
       stage === 'tests'
         ? [
@@ -104,7 +108,7 @@ export class UserFileGuard {
       `That ${noun} may hold real data. On local, {dir} is not a copy.`,
       LEFT_BEHIND[stage],
       ...advice,
-      `If tests may write to your ${noun}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
+      `If tests may write to ${name}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
     ];
   }
 }

@@ -250,6 +250,7 @@ export const EGRESS_EVIDENCE: v.GenericSchema = v.object({
 });
 
 const evidence = v.object({
+  userFileCopies: v.optional(string),
   accesses,
   notation: v.optional(string),
   historyLines: integerFrom(0),

@@ -126,9 +126,11 @@ it('saves a copy if no check precedes the load', async () => {
     'server.mjs': SERVER,
     'db.txt': ' ',
   });
-  const { stderr } = await user.run('test target.yaml --on local -t 0.5 --no-report');
+  await user.run('test target.yaml --on local -t 0.5 --no-report');
+  const { evidence, warnings } = JSON.parse(user.read('runs/latest/result.json'));
   expect(user.read('db.txt')).toMatch(/\d/);
-  expect(readFileSync(/saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe(' ');
+  expect(readFileSync(`${evidence.userFileCopies}/db.txt`, 'utf8')).toBe(' ');
+  expect(warnings).toContainEqual(expect.stringContaining(evidence.userFileCopies));
 });
 
 it('saves a hidden file at every command whose check changes it', async () => {
