@@ -170,6 +170,7 @@ describe('faults that are left open', () => {
     user.write('s.yaml', `tests: [{ targets: ["${user.dir}/s.mjs", "${NODE_SERVER}"] }]`);
     const cells = await cellsOf({ suite: await readSuite(`${user.dir}/s.yaml`), night: 'a', catalog });
     expect(cells.map(({ column }) => column)).toEqual(['drawn faults on local', 'drawn faults']);
-    for (const { reproduce } of cells) expect(reproduce).toContain('--nemesis ');
+    for (const { work } of cells)
+      expect((await swarm(work.input, work.firstSeed, catalog)).nemeses).not.toEqual([]);
   });
 });
