@@ -77,6 +77,8 @@ export class ServiceNode implements ManagedNode {
   #mayHaveGivenUp = false;
   /** The engine has reported a kill, and no start since. */
   #wasKilled = false;
+  /** When the engine restarted it by its policy. `pending` lasts from an exit until that event arrives. */
+  #restartedMs: number | 'pending' = -Infinity;
   #starting: Promise<void> | undefined;
   /** Settles when the latest exit has been reported. */
   #exiting: Promise<void> | undefined;
@@ -160,6 +162,11 @@ export class ServiceNode implements ManagedNode {
     });
   }
 
+  msSinceRestart(): number {
+    if (!this.isUp || this.hasFinished) return Infinity;
+    return this.#restartedMs === 'pending' ? 0 : performance.now() - this.#restartedMs;
+  }
+
   #problemIn({ Running, Paused, Restarting, ExitCode }: ContainerInspectInfo['State']): string | undefined {
     if (Running && !Restarting) return Paused ? 'is paused' : undefined;
     const what = Restarting ? 'keeps exiting and being restarted' : 'is not running';
@@ -180,10 +187,13 @@ export class ServiceNode implements ManagedNode {
     if (action === 'die' || action === 'start') this.hasDied = action === 'die' && this.#hasBeenReady;
     if (action === 'kill') this.#wasKilled = true;
     else if (action === 'start') {
+      this.#restartedMs = this.#restartedMs === 'pending' ? performance.now() : -Infinity;
       this.#wasKilled = false;
       void this.log.follow();
-    } else if (action === 'die' && this.#hasBeenReady && !this.#wasKilled && !this.#isRetired)
+    } else if (action === 'die' && this.#hasBeenReady && !this.#wasKilled && !this.#isRetired) {
+      this.#restartedMs = 'pending';
       this.#exiting = this.#onExit(exitCode).catch(this.#options.events.onFailure);
+    }
   }
 
   async #onExit(exitCode: number): Promise<void> {
@@ -248,6 +258,7 @@ export class ServiceNode implements ManagedNode {
     this.#isSilent = false;
     if (this.#isRetired) return;
     this.#state = 'up';
+    this.#restartedMs = -Infinity;
     try {
       await this.container.start();
     } catch (error) {

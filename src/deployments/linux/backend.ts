@@ -51,6 +51,8 @@ export interface ManagedNode {
   readonly isWithheld?: boolean;
   /** Checks its health once, if the backend has a check of its own. */
   probe?(): Promise<NodeHealth>;
+  /** See `NodeDriver.msSinceRestart`. */
+  msSinceRestart?(): number;
   /** Kills it and prevents further starts. */
   retire(): Promise<void>;
 }

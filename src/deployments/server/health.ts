@@ -5,7 +5,7 @@ import { hookCheck, poll } from './readiness.ts';
 import { STABLE_MS } from './restarts.ts';
 import { StartError } from './start-error.ts';
 import type { SupervisedNode } from './supervised-node.ts';
-import type { ControlClock } from './timeout.ts';
+import { type ControlClock, sleep } from './timeout.ts';
 
 export interface HealthOptions {
   readonly clock: ControlClock;
@@ -24,6 +24,7 @@ export async function healthOf(
   let probe: NodeHealth['probe'] = ready ? 'ready' : port === undefined ? 'process' : 'port';
   let inconclusive: string | undefined;
   let hasBeenChecked = false;
+  let checkedMs = 0;
   const crashLoop = (): string => `keeps exiting and being restarted: ${restarts.lastReason}`;
 
   const finalProblem = (): string | undefined => {
@@ -34,7 +35,8 @@ export async function healthOf(
   };
 
   const check = async (): Promise<string | undefined> => {
-    if (!restarts.isStable(clock.monotonicMs())) return crashLoop();
+    checkedMs = clock.monotonicMs();
+    if (!restarts.isStable(checkedMs)) return crashLoop();
     hasBeenChecked = true;
     if (node.phase === 'waiting') return `is not running: it starts after ${lifeCycle.after.join(', ')}`;
     if (driver.state() !== 'up') return 'is not running';
@@ -48,12 +50,20 @@ export async function healthOf(
     return problem && `is not ready: ${problem}`;
   };
 
+  // An engine's backoff can outlast `STABLE_MS`, so a check may pass in the moment between two exits.
+  const relapse = async (): Promise<string | undefined> => {
+    const unprovenMs = STABLE_MS - (driver.msSinceRestart?.() ?? Infinity);
+    if (unprovenMs <= 0) return undefined;
+    await sleep(unprovenMs, clock);
+    return restarts.hasExitedSince(checkedMs) ? crashLoop() : undefined;
+  };
+
   const isRestarting = !restarts.isStable(clock.monotonicMs()) || node.phase === 'backoff';
   const timeoutS = readyTimeoutS + (isRestarting ? startTimeoutS + STABLE_MS / 1000 : 0);
   const isAbandoned = (): boolean => (isFinal && hasBeenChecked) || finalProblem() !== undefined;
   const silence = `did not respond to its check within ${timeoutS} s`;
   const last = await poll({ check, silence, timeoutS, clock, isAbandoned, excusedMs: driver.excusedMs });
-  const problem = last && (finalProblem() ?? last);
+  const problem = last ? (finalProblem() ?? last) : await relapse();
   return {
     node: id,
     probe,

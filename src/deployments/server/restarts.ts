@@ -24,6 +24,10 @@ export class Restarts {
     return nowMs - (this.#exitsMs.at(-1) ?? -Infinity) >= STABLE_MS;
   }
 
+  hasExitedSince(sinceMs: number): boolean {
+    return (this.#exitsMs.at(-1) ?? -Infinity) >= sinceMs;
+  }
+
   /** Whether it has exited again and again since `sinceMs`, and the next exit is not overdue. */
   isLooping(sinceMs: number, nowMs: number): boolean {
     const times = this.#exitsMs.filter((ms) => ms >= sinceMs);

@@ -46,6 +46,33 @@ it.each([0, 6, 15])('allows the whole timeout after the heal of a fault of %i s'
   expect(await recover({ db: 9, api: 13 }, faultS)).toEqual([[], 13]);
 });
 
+it.each([
+  ['exits again', true, 'keeps exiting and being restarted: exit code 3'],
+  ['stays up', false, undefined],
+])('judges a node that has just restarted after a long backoff, and %s', async (_, exitsAgain, problem) => {
+  let restartedMs = -Infinity;
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    hasSingleDeadline: true,
+    lifeCycleOf: () => ({ startTimeoutS: 10, readyTimeoutS: 10, restart: 'no', after: [] }),
+    driverOf: () => ({
+      state: () => 'up',
+      start: async () => {},
+      probe: async () => ({ probe: 'process' }),
+      msSinceRestart: () => Date.now() - restartedMs,
+    }),
+    defer: (fn) => fn(),
+  });
+  await Promise.all([supervisor.startAll(), vi.runAllTimersAsync()]);
+  supervisor.onRestart('db', 'exit code 3');
+  await vi.advanceTimersByTimeAsync(13_000);
+  restartedMs = Date.now();
+  if (exitsAgain) setTimeout(() => supervisor.onRestart('db', 'exit code 3'), 5000);
+  const [[health]] = await Promise.all([supervisor.health(), vi.runAllTimersAsync()]);
+  expect(health.problem).toBe(problem);
+});
+
 it('waits for a node that a fault has made unready, and does not count the time that is excused', async () => {
   let [readyMs, excusedUntilMs] = [0, 0];
   const startMs = Date.now();

@@ -46,6 +46,7 @@ export function realSupervisor(
         // At the address that its clients use. A Compose service has none, and is probed by its backend.
         isListening: () => node.address === undefined || isOpen({ host: server.host, port }),
         probe: node.probe?.bind(node),
+        msSinceRestart: node.msSinceRestart?.bind(node),
         excusedMs: backend.excusedMs?.bind(backend),
         isWithheld: () => node.isWithheld === true,
         slowStartAdvice: 'if it is only slow to restart, raise --start-timeout',
