@@ -193,6 +193,15 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
     );
   });
 
+  it("a crash loop is invalid although the kubelet's back-off keeps its exits far apart", async () => {
+    const script = '[ -e /state/has-run ] && sleep 5 || { touch /state/has-run; sleep 15; }; exit 3';
+    const mounts = { volumeMounts: [{ name: 'state', mountPath: '/state' }] };
+    const spec = podTemplate(script, mounts, { volumes: [{ name: 'state', emptyDir: {} }] });
+    const user = userWith(deployment('app', spec));
+    const output = await run(user, 'app.yaml --nemesis none -t 45 --no-report', 1);
+    expect(output).toMatch(/app .*keeps exiting and being restarted/);
+  });
+
   it('runs test commands after a Job, spares their pod, and collects assertions', async () => {
     const assertion = { message: 'Redis remembers', assert_type: 'always', must_hit: true, hit: true };
     const report = `echo '${JSON.stringify({ antithesis_assert: { ...assertion, condition: false } })}'`;

@@ -114,6 +114,15 @@ export class ContainerExits {
     return this.#waitingIn(pod).some((status) => this.#faulted.has(lastExitOf(status)!.containerID!));
   }
 
+  /** The ids of the pod's running containers whose predecessors have crashed. */
+  restartsAfterCrashIn(pod: Pod): string[] {
+    return lastingStatusesOf(pod).flatMap(({ state, lastState, containerID }) => {
+      const predecessor = lastState?.terminated?.containerID;
+      const hasCrashed = predecessor !== undefined && !this.#faulted.has(predecessor);
+      return (hasCrashed && state?.running && containerID) || [];
+    });
+  }
+
   /** The share of the pod's present back-off that it would not have without faults, from 0 to 1. */
   faultShareOf(pod: Pod): number {
     if (this.isRestartingAfterFault(pod)) return 1;

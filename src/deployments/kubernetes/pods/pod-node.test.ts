@@ -1,5 +1,5 @@
 /** The state, the health and the exits of a node, and what the monitor blames on the cluster. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ContainerExits } from './exits.ts';
 import { ClusterMonitor } from './monitor.ts';
 import { PodNode } from './pod-node.ts';
@@ -59,6 +59,22 @@ describe('a node', () => {
     expect(await started).toBe('up');
     await node.probe();
     expect(seen).toMatchObject({ restarts: [], spared: 1 });
+  });
+
+  it('dates the restart after a crash, but not the one after a kill', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => vi.useRealTimers());
+    const { pods, node, uid } = stage();
+    expect(node.msSinceRestart()).toBe(Infinity);
+    pods.exit(uid, 1);
+    vi.advanceTimersByTime(20_000);
+    pods.start(uid, false);
+    vi.advanceTimersByTime(3000);
+    pods.start(uid);
+    expect(node.msSinceRestart()).toBe(3000);
+    await node.kill();
+    pods.start(uid);
+    expect(node.msSinceRestart()).toBe(Infinity);
   });
 
   it('is paused until it is resumed, or its container is replaced', async () => {

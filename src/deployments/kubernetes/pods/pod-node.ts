@@ -62,6 +62,8 @@ export class PodNode implements ManagedNode {
   /** The ids of the containers that have been sent SIGKILL, until the kubelet reports their exit. */
   #dying: readonly string[] = [];
   #paused: readonly string[] = [];
+  /** By the id of a container: when it was first seen running. -Infinity stands for the startup. */
+  readonly #startedMs = new Map<string, number>();
   /** The uids of the pods that its log has mentioned, with the latest thing that it said. */
   readonly #logged = new Map<string | undefined, string>();
   /** Settles when the latest exit has been reported. */
@@ -140,6 +142,11 @@ export class PodNode implements ManagedNode {
     return { ...health, problem: `${stall}: it ${health.problem}` };
   }
 
+  msSinceRestart(): number {
+    const ids = this.#pods.flatMap((pod) => this.#options.exits.restartsAfterCrashIn(pod));
+    return performance.now() - Math.max(...ids.map((id) => this.#startedMs.get(id) ?? -Infinity));
+  }
+
   /** Startup is over; from here on an exit that no fault has caused is reported. */
   onReady(): void {
     this.#hasBeenReady = true;
@@ -151,6 +158,8 @@ export class PodNode implements ManagedNode {
     this.#logChange(pod, isDeleted);
     if (pod.status?.phase === 'Succeeded' && !isTerminating(pod)) this.hasFinished = true;
     const isTested = this.#hasBeenReady;
+    for (const id of runningIdsOf(pod))
+      if (!this.#startedMs.has(id)) this.#startedMs.set(id, isTested ? performance.now() : -Infinity);
     for (const exit of exits.newExitsIn(pod))
       this.#reporting = Promise.all([exit, this.#reporting])
         .then(([known]) => this.#report(known, pod, isTested))
