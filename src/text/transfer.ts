@@ -82,7 +82,11 @@ export function transferJson(transfer: Transfer): Record<string, unknown> {
     ...facts,
     outcomes: outcomeCounts(runs),
     forms: formRates(transfer),
-    tests: runs.map(({ run, ...rest }) => ({ ...rest, run: path.resolve(run.dir) })),
+    tests: runs.map(({ run, ...rest }) => ({
+      ...rest,
+      run: path.resolve(run.dir),
+      warnings: run.result.warnings ?? [],
+    })),
     run: leading ? path.resolve(leading.dir) : null,
     report: leading?.report ? path.resolve(leading.report) : null,
   };
