@@ -68,7 +68,8 @@ export async function searchAround(
   if (status !== 'fails') {
     const doubt = restsOnFormerDisk ? FORMER_DISK_NOTE : 'that does not prove it fixed';
     const end = runner.isOver ? 'the search was interrupted' : doubt;
-    const summary = `${what} is not in the replay or in ${plural(now.runs, 'variant')} of its plan; ${end}`;
+    const variants = now.runs === 0 ? '' : ` or in ${plural(now.runs, 'variant')} of its plan`;
+    const summary = `${what} is not in the replay${variants}; ${end}`;
     return { search: { failure, foundIn: null, summary } };
   }
   const found = {
