@@ -235,7 +235,8 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
     throw mask.error(thrown);
   });
   const userFileCopies = UserFileBackup.of(parts, catalog)?.copyDirectory;
-  return userFileCopies ? { ...outcome, evidence: { ...outcome.evidence, userFileCopies } } : outcome;
+  if (userFileCopies === undefined) return outcome;
+  return { ...outcome, evidence: { ...outcome.evidence, userFileCopies } };
 }
 
 /**

@@ -36,3 +36,8 @@ it.each([
   const scenario = { file, learning: { notes: ['a read was stale'] } };
   expect(warningsOfRun(true, { scenario, history: [], faults: [], results: [] })).toEqual(warnings);
 });
+
+it("promises no copies of the user's files if one of them is missing", () => {
+  const run = { scenario: {}, faults: [], results: [], evidence: { userFileCopies: null } };
+  expect(warningsOfRun(false, run)).toEqual([expect.stringContaining('not all of their earlier contents')]);
+});

@@ -25,15 +25,21 @@ type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 
 /** The warnings that every run gets, whether it is a single run, a seed or the check of a fix. */
 export function commonWarnings(valid: Verdict, run: WarnedRun): string[] {
-  const copies = run.evidence?.userFileCopies;
   return [
-    ...(copies === undefined ? [] : [`files of yours have changed; their earlier contents are in ${copies}`]),
+    ...userFileWarnings(run.evidence?.userFileCopies),
     ...egressWarnings(run.evidence?.egress),
     ...undecodedLinkWarnings(valid, run),
     // The notes in a reproduction file describe the system as it was, which may have been fixed since.
     ...(isShrunk(run.scenario) ? [] : (run.scenario.learning?.notes ?? [])),
     ...checkerWarnings(valid, run.results),
   ];
+}
+
+function userFileWarnings(copies: string | null | undefined): string[] {
+  if (copies === undefined) return [];
+  if (copies === null)
+    return ['files of yours have changed, and not all of their earlier contents are saved'];
+  return [`files of yours have changed; their earlier contents are in ${copies}`];
 }
 
 export function warningsOfRun(valid: Verdict, run: WarnedRun): string[] {

@@ -11,7 +11,9 @@ import { quoted } from '../core/escaping/shell-word.ts';
 const MIB = 2 ** 20;
 const TOTAL_MIB_MAX = 64;
 const NAMED_MAX = 5;
-const INCOMPLETE = 'The copies are incomplete. Restoring only some files of a database can destroy it.';
+const INCOMPLETE =
+  'The copies are incomplete, and restoring only some files of a database can destroy it. ' +
+  'Leave your files as they are, or use your own backup.';
 
 interface Content {
   readonly bytes: Buffer;
@@ -24,6 +26,7 @@ export class EarlierContents {
   readonly #contents = new Map<string, Content | string>();
   readonly #saved = new Set<string>();
   #copyDirectory: string | undefined;
+  #isIncomplete = false;
   #list: string | undefined;
   /** The sentences that nobody has taken yet. */
   #news: { saved: string[]; failed: string[]; list: string[] } = { saved: [], failed: [], list: [] };
@@ -34,8 +37,9 @@ export class EarlierContents {
     for (const files of groups) this.#read(files);
   }
 
-  get copyDirectory(): string | undefined {
-    return this.#copyDirectory;
+  /** Undefined until a file has changed. Null once a changed file lacks its copy. */
+  get copyDirectory(): string | null | undefined {
+    return this.#isIncomplete ? null : this.#copyDirectory;
   }
 
   hasCopy(file: string): boolean {
@@ -71,6 +75,7 @@ export class EarlierContents {
       try {
         this.#news.saved.push(`${subject} is saved as ${this.#writeCopy(file, content)}`);
       } catch (error) {
+        this.#isIncomplete = true;
         this.#news.failed.push(`${subject} is not saved: ${messageOf(error)}`);
       }
     }
@@ -82,10 +87,12 @@ export class EarlierContents {
     const { saved, failed, list } = this.#news;
     this.#news = { saved: [], failed: [], list: [] };
     const summary = `The earlier contents of ${saved.length} existing files are saved in ${this.#copyDirectory}`;
-    const warning = failed.length > 0 && this.#saved.size > 0 ? [INCOMPLETE] : [];
+    const lines = [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved)];
+    // A new file may hold the only remaining data, so nothing may advise the user to move it away.
+    if (this.#isIncomplete) return lines.length > 0 && this.#saved.size > 0 ? [...lines, INCOMPLETE] : lines;
+    lines.push(...list);
     const isFirst = saved.length > 0 && saved.length === this.#saved.size;
-    const lines = [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved), ...warning, ...list];
-    if (!isFirst || failed.length > 0) return lines;
+    if (!isFirst) return lines;
     const command = `cp -R ${quoted(`${this.#copyDirectory}/.`)} ${quoted(this.#directory)}`;
     return [
       ...lines,

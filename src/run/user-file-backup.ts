@@ -10,11 +10,9 @@ import { BadInputError } from '../core/errors.ts';
 import type { Parts } from './assemble.ts';
 import { EarlierContents } from './earlier-contents.ts';
 import type { Listing } from './file-listing.ts';
-import { UserFiles } from './user-files.ts';
+import { UserFiles, WAL_SUFFIX } from './user-files.ts';
 
 const NAMED_MAX = 5;
-/** In WAL mode, SQLite writes to a new file, and changes the database only later. */
-export const WAL_SUFFIX = /-wal$/;
 const IF_HARMLESS = 'Keep test data in {data}, and list each file that holds no real data under "mayChange".';
 
 /** A command has one catalog. The backups are by the file of the target. */
@@ -66,8 +64,8 @@ export class UserFileBackup {
     ]);
   }
 
-  /** Undefined until a file is saved. */
-  get copyDirectory(): string | undefined {
+  /** See `RunEvidence.userFileCopies`. */
+  get copyDirectory(): string | null | undefined {
     return this.#earlier.copyDirectory;
   }
 
@@ -111,7 +109,7 @@ export class UserFileBackup {
     const more = files.length > NAMED_MAX ? ` and ${files.length - NAMED_MAX} more` : '';
     return [
       `${names.join(', ')}${more} changed during the run; on local, {dir} is your directory, not a copy`,
-      IF_HARMLESS,
+      ...(files.some((file) => this.files.matters(file)) ? [IF_HARMLESS] : []),
       ...copies,
     ];
   }

@@ -87,6 +87,10 @@ describe('a run without a check', () => {
     expect(fs.statSync(/saved as (\S+)/.exec(text)![1]!).mode & 0o777).toBe(0o600);
   });
 
+  it('counts a write-ahead log as a part of its database under mayChange', async () => {
+    expect(await told(() => write(['db', 'db-wal'], ''), backupOf({ mayChange: ['db'] }))).toBe('');
+  });
+
   it('says nothing about files under mayChange, or about the directory of a suite', async () => {
     const files = ['dist/a.js', 'night/suite.json', 'night/results.jsonl'];
     write(files, 'old');
@@ -175,11 +179,21 @@ it.each([
   expect(fs.readdirSync(tmpdir())).toEqual([]);
 });
 
-it('says which file was too large to save, and then offers no command to restore', async () => {
+it('says which file was too large to save, and then offers no step to restore', async () => {
   fs.truncateSync(at('a.json'), 65 * 2 ** 20);
-  expect(await toldAfterCheck({ request: () => write(['a.json', 'db'], '') })).toMatch(
+  const backup = backupOf();
+  expect(await toldAfterCheck({ request: () => write(['a.json', 'db', 'new'], '') }, backup)).toMatch(
     /^STOP.*a\.json is not saved.*64 MiB.*db is saved as.*incomplete[^\n]*$/s,
   );
+  expect(backup.copyDirectory).toBeNull();
+});
+
+it('names a file under mayChange beside an error, without the advice to list it there', async () => {
+  const fail = () => {
+    write(['db'], '');
+    throw new Error('old data');
+  };
+  expect(await told(fail, backupOf({ mayChange: ['db'] }))).toMatch(/^\S*db changed[^\n]*\nSTOP old data$/);
 });
 
 it('saves hidden files without a stop, and ignores the declared directories of tools', async () => {

@@ -11,8 +11,8 @@ import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
 import { fileVersion, type Listing } from './file-listing.ts';
 import { successorFiles } from './opened-stores.ts';
-import { UserFileBackup, UserFileChanged, WAL_SUFFIX } from './user-file-backup.ts';
-import { identityOf } from './user-files.ts';
+import { UserFileBackup, UserFileChanged } from './user-file-backup.ts';
+import { identityOf, WAL_SUFFIX } from './user-files.ts';
 
 /** What each stage may have left in a file. */
 const LEFT_BEHIND = {
@@ -109,6 +109,7 @@ export class UserFileGuard {
       LEFT_BEHIND[stage],
       ...advice,
       `If tests may write to ${name}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
+      'faultline does not reset such files, so a later run may find the data of an earlier one.',
     ];
   }
 }

@@ -8,6 +8,8 @@ import { isSkipped, Listing, statsOf } from './file-listing.ts';
 /** A log grows just as an append-only database does, so only its name can tell them apart. */
 const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
 const NAMED_PATH = /\{dir\}\/([^\s"'\\:;,&|<>{}]+)/g;
+/** In WAL mode, SQLite writes to a new file, and changes the database only later. */
+export const WAL_SUFFIX = /-wal$/;
 
 export class UserFiles {
   readonly directory: string;
@@ -42,7 +44,9 @@ export class UserFiles {
 
   /** Whether a change of this file concerns the user. Even a read changes SQLite's shared memory. */
   matters(file: string): boolean {
-    if (file.endsWith('-shm') || this.#allowed.some((each) => contains(each, file))) return false;
+    const database = file.replace(WAL_SUFFIX, '');
+    const isAllowed = this.#allowed.some((each) => contains(each, file) || each === database);
+    if (isAllowed || file.endsWith('-shm')) return false;
     const stats = statsOf(file);
     return stats === undefined || (stats.isFile() && !this.#ownOutput.includes(identity(stats)));
   }

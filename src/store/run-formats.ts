@@ -250,7 +250,7 @@ export const EGRESS_EVIDENCE: v.GenericSchema = v.object({
 });
 
 const evidence = v.object({
-  userFileCopies: v.optional(string),
+  userFileCopies: v.optional(v.nullable(string)),
   accesses,
   notation: v.optional(string),
   historyLines: integerFrom(0),

@@ -36,8 +36,11 @@ export interface RunEvidence {
   readonly egress?: EgressEvidence;
   /** The intercepted links whose traffic was encrypted or of an unknown protocol, with the server's port. */
   readonly undecodedLinks?: readonly { readonly from: string; readonly to: string; readonly port: number }[];
-  /** The directory with the earlier contents of the user's files that the run's command has changed. */
-  readonly userFileCopies?: string;
+  /**
+   * The directory with the earlier contents of the user's files that the run's command has changed. Null if
+   * one of those files could not be saved.
+   */
+  readonly userFileCopies?: string | null;
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;
   /** Why a run that was stored without evidence is unknown. */
