@@ -78,6 +78,7 @@ export function transferJson(transfer: Transfer): Record<string, unknown> {
   return {
     valid: transferVerdict(transfer),
     reasons: [transferSummary(transfer), ...caveats(transfer)],
+    warnings: [...new Set(runs.flatMap(({ run }) => run.result.warnings ?? []))],
     replayOf: path.resolve(source),
     ...facts,
     outcomes: outcomeCounts(runs),

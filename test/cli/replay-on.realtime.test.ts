@@ -1,4 +1,5 @@
 /** `replay --on` takes a simulated failure to real processes. */
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { nightly } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
@@ -30,10 +31,14 @@ nightly(() => {
     );
     const failure = { checker: 'counter', type: 'read-too-low' };
     user.write('other.json', JSON.stringify({ version: 1, scenario, plan, failure }));
-    expect(await user.runJson('replay other.json --on local --test-count 3')).toMatchObject({
+    const answer = await user.runJson('replay other.json --on local --test-count 3');
+    expect(answer).toMatchObject({
       exitCode: 1,
       tests: ['plan', 'faults', 'scenario'].map((form) => ({ form, outcome: 'other' })),
     });
+    const stored = answer.tests.map(({ run }) => JSON.parse(readFileSync(`${run}/result.json`)).warnings);
+    expect(answer.tests.map(({ warnings }) => warnings)).toEqual(stored);
+    expect(new Set(answer.warnings)).toEqual(new Set(stored.flat()));
   }, 180_000);
 
   it('does not take passing runs for proof that there is no bug', async () => {
