@@ -83,7 +83,8 @@ describe.runIf(CAN_RUN && IS_INSTALLED)(TITLE, { timeout: TIMEOUT_MS }, () => {
     expect(await (await connectEngine()).listContainers({ all: true })).toEqual([]);
   }
 
-  it('runs Raft', () => expectValidUnderFaults(new User(), 'raft --on docker --nodes 3', 'n1', 'n2'));
+  // Two followers exchange no packets, so only a partition from both peers is sure to have an effect.
+  it('runs Raft', () => expectValidUnderFaults(new User(), 'raft --on docker --nodes 3', 'n1', 'n2+n3'));
 
   it('runs a Compose project with pre_start steps', async () => {
     const store = { ...REDIS, command: '--appendonly yes --appendfsync always', expose: [6379] };
