@@ -284,7 +284,7 @@ export class RealCluster implements Cluster {
 
   async #close(): Promise<void> {
     this.#endWatch?.();
-    const recorded = this.#backend.links?.traffic?.finish(this.time.nowNs());
+    const recorded = this.#backend.links?.traffic?.finish(this.time.originMs);
     this.#backend.links?.close();
     this.#cpuWatch?.stop();
     this.time.stop();

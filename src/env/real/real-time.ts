@@ -16,18 +16,23 @@ interface Waiting {
 }
 
 export class RealTime implements Time {
-  #startMs = performance.now();
+  #startNs = process.hrtime.bigint();
   #cancelWake: () => void = () => {};
   #waiting: Waiting | null = null;
   #failure: { readonly error: unknown } | null = null;
 
   /** Starts the clock, so that setup time does not count. */
   restart(): void {
-    this.#startMs = performance.now();
+    this.#startNs = process.hrtime.bigint();
+  }
+
+  /** The reading of the kernel's monotonic clock, which other processes share, at the run's time zero. */
+  get originMs(): number {
+    return Number(this.#startNs) / 1e6;
   }
 
   nowNs(): number {
-    return Math.round((performance.now() - this.#startMs) * 1e6);
+    return Number(process.hrtime.bigint() - this.#startNs);
   }
 
   wakeAt(timeNs: number, fn: () => void): void {

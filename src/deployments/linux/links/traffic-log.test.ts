@@ -1,6 +1,7 @@
 /** The clock and the limit of a recording. */
 import { expect, it } from 'vitest';
 import { TRAFFIC_BYTES_MAX } from '../../../core/traffic.ts';
+import { RealTime } from '../../../env/real/real-time.ts';
 import { TrafficLog } from './traffic-log.ts';
 import { monotonicMs } from './traffic-recorder.ts';
 
@@ -24,6 +25,18 @@ it('puts the events of another machine on the clock of the run, within the state
   expect(Math.abs(actions[0]!.timeNs - actions[1]!.timeNs)).toBeLessThanOrEqual(clockErrorNs + 1000);
   expect(actions[0]!.connection).not.toBe(actions[1]!.connection);
   expect(rest).toEqual({ cutOffNs: undefined, hasOneClock: false, hasAllSends: true });
+});
+
+it("dates an event of this machine between the readings of the run's clock around it", async () => {
+  const time = new RealTime();
+  const [beforeNs, atMs, afterNs] = [time.nowNs(), monotonicMs(), time.nowNs()];
+  const log = new TrafficLog();
+  log.follow('n1', agent(atMs, 0));
+  await log.finish(time.originMs);
+  const [{ timeNs }] = log.recorded().actions;
+  // A long uptime costs a few nanoseconds of precision.
+  expect(timeNs).toBeGreaterThanOrEqual(beforeNs - 100);
+  expect(timeNs).toBeLessThanOrEqual(afterNs + 100);
 });
 
 it('ends the recording of all nodes at its limit', async () => {

@@ -51,9 +51,9 @@ export class TrafficLog {
     this.#polls.push(this.#poll(source, take).catch(() => {}));
   }
 
-  /** Collects the last events. `nowNs` is the time on the run's clock. */
-  async finish(nowNs: number): Promise<void> {
-    this.#originMs = monotonicMs() - nowNs / 1e6;
+  /** Collects the last events. `originMs` is the value of `monotonicMs()` at the run's time zero. */
+  async finish(originMs: number): Promise<void> {
+    this.#originMs = originMs;
     this.#ending.abort();
     await Promise.race([Promise.all(this.#polls), sleep(LAST_POLL_MS_MAX, undefined, { ref: false })]);
   }
