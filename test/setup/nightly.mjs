@@ -8,6 +8,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { formatTotals, printFailures, readResults, sumResults, writeResult } from './results.mjs';
 
@@ -18,8 +19,9 @@ const VITEST = path.resolve(import.meta.dirname, '../../node_modules/vitest/vite
  * wait, so the tests that compute use the cores meanwhile, at a lower priority.
  */
 const LANES = [
-  // This lane runs alone, before the others, because its test writes into dist/.
-  { files: [/^test\/package\/benchmarks\./], workers: '1', niceness: '0' },
+  // This lane runs alone, before the others. The test of the benchmarks writes into dist/, and Chromium
+  // aborts its requests whenever another test adds a network interface.
+  { files: [/^test\/package\/benchmarks\./], takes: opensBrowser, workers: '1', niceness: '0' },
   // Each of these files runs so many servers that two of them would starve each other.
   {
     files: [
@@ -40,6 +42,10 @@ const LANES = [
   },
   { files: [/./], workers: '100%', niceness: '6' },
 ];
+
+function opensBrowser(file) {
+  return /from '[./]+\/browser\/chromium\.ts'/.test(readFileSync(file, 'utf8'));
+}
 
 function outputOf(program, ...args) {
   return execFileSync(program, args, { encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY });
@@ -82,7 +88,8 @@ async function runRemaining(directory) {
   );
   for (const file of remaining) writeResult(directory, { file, isPending: true });
 
-  const laneOf = (file) => LANES.find(({ files }) => files.some((pattern) => pattern.test(file)));
+  const laneOf = (file) =>
+    LANES.find(({ files, takes }) => takes?.(file) || files.some((pattern) => pattern.test(file)));
   const filesOf = (lane) => remaining.filter((file) => laneOf(file) === lane);
   const [first, ...others] = LANES.map((lane) => () => runLane(lane, filesOf(lane)));
   const successes = [await first(), ...(await Promise.all(others.map((start) => start())))];
