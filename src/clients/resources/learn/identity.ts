@@ -104,6 +104,10 @@ export function idFrom(
   return recordId(lab, partAt(place === 'sent' ? sent : response?.body, path));
 }
 
+export function mentionsId(lab: Lab, data: unknown, id: RecordId | undefined): boolean {
+  return id !== undefined && leavesIn(data).some(({ value }) => String(recordId(lab, value)) === String(id));
+}
+
 /** The value as the run's client would take it for an id: a link stands for its last segment. */
 function recordId(lab: Lab, value: unknown): RecordId | undefined {
   return lab.resources.resource(lab.name, { ...lab.draft, id: 'id' }).idOf({ id: value });

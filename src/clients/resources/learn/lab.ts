@@ -54,6 +54,8 @@ export class Lab {
   readonly notes = new Set<string>();
   /** The records that the server has accepted, the oldest first. */
   readonly specimens = new Set<Specimen>();
+  /** The bodies of the responses to the updates after which a record was gone from its id. */
+  readonly moveResponses: unknown[] = [];
   draft: Description;
   readonly #session: Session;
   /** The first link is the one in use. */

@@ -88,6 +88,13 @@ it('sends a numeric id from a Location header as a number', async () => {
   expect(facts.update.json.data.id).toBe('{id|integer}');
 });
 
+it('deletes a record that an update has moved and left with only an integer', async () => {
+  const api = new MockApi({ ids: 'slug', update: 'put' });
+  await checked({ [PATH]: EXAMPLE }, (request) => api.respond(request));
+  expect(api.live.map(({ isUsers }) => isUsers)).toEqual([true, true]);
+  expect(api.harm).toEqual([]);
+});
+
 it('learns any mix of styles without harm, and accepts what it has learned', async () => {
   const styles = fc.record(
     Object.fromEntries(Object.entries(STYLES).map(([name, all]) => [name, fc.constantFrom(...all)])),

@@ -13,6 +13,7 @@ import { fieldAt } from '../paths.ts';
 import { learnConditionalUpdate } from './conditional-update.ts';
 import { learnCreateAndRead } from './create.ts';
 import { learnDelete } from './delete.ts';
+import { mentionsId } from './identity.ts';
 import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
 import { learnList } from './list.ts';
 import { operationAdvice } from './operation-advice.ts';
@@ -114,11 +115,16 @@ async function cleanUp(lab: Lab): Promise<void> {
   }
 }
 
-/** In a long list, one of the user's integers may equal a mark by chance. A text or a UUID cannot. */
+/**
+ * In a long list, one of the user's integers may equal a mark by chance. A text or a UUID cannot. An integer
+ * therefore counts only if the server gave the record's id in response to an update that moved a record.
+ */
 function isSurelyOurs(lab: Lab, record: unknown): boolean {
+  const hasMoved = lab.moveResponses.some((body) => mentionsId(lab, body, lab.resource.idOf(record)));
   return Object.entries(lab.marksIn(record)).some(
     ([field, mark]) =>
-      lab.resources.marks.isSpare(mark) && markFormat(fieldAt(lab.draft.example, field)) !== 'integer',
+      lab.resources.marks.isSpare(mark) &&
+      (hasMoved || markFormat(fieldAt(lab.draft.example, field)) !== 'integer'),
   );
 }
 

@@ -208,7 +208,10 @@ class UpdateSearch {
       ({ record }) => isDenied || !lab.shows(record, specimen.fields),
     );
     trial.attempts.push(read);
-    if (!read.record) return 'moved';
+    if (!read.record) {
+      lab.moveResponses.push(body);
+      return 'moved';
+    }
     if (lab.shows(read.record, specimen.fields)) {
       if (isDenied) return 'ignored';
       const isEchoed = markPlaces(lab, body, { ...specimen, fields: changes }).has(field);
