@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { isUntested } from '../src/core/verdict/examined.ts';
 import { migration } from './migration.ts';
 import { contextOf, historyOf, type OpSpec } from './testing/history.ts';
 
@@ -33,4 +34,11 @@ it.each([
 
 it('is unknown when nothing was migrated', () => {
   expect(migration().check(historyOf(BEFORE), contextOf({})).valid).toBe('unknown');
+});
+
+it('leaves a run without a migration to other seeds, unless no scan has succeeded', () => {
+  const scan = { process: 0, f: 'scan', output: { version: 0, rows: [] }, fromMs: 0, toMs: 1 };
+  const results = [[scan], []].map((ops) => migration().check(historyOf(ops), contextOf({})));
+  expect(results.map(({ valid }) => valid)).toEqual(['unknown', 'unknown']);
+  expect(results.map(isUntested)).toEqual([true, false]);
 });

@@ -107,6 +107,8 @@ function check(history: History): CheckResult {
     count: [...versions].some((version) => version > 0) ? scans : 0,
     unit: 'scans',
     ifNone: 'no migrated table was read',
+    // A short run may end before the workload declares a migration.
+    ...(scans > 0 && { isSituational: true }),
   };
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   return validResult({ checker: NAME, summary: `${scope}: all rows are complete`, stats, examined });
