@@ -144,6 +144,11 @@ export interface Deployment {
   readonly optInCapabilities?: readonly Capability[];
   /** The deployment can give each node a root file system of its own. */
   readonly hasPrivateRoots?: boolean;
+  /**
+   * The programs of a target file that cannot write to the user's files: those of the `nodes`, or `all`,
+   * which includes client programs and tests. The files are guarded against every other program.
+   */
+  readonly isolatesUserFilesFrom?: 'nodes' | 'all';
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<ServerKind>): string | undefined;
   /** The reason of `whyNotServer`, if that is a missing program or a mistake in a command. */

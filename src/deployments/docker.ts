@@ -46,6 +46,7 @@ const docker: Deployment = {
     ...LIMIT_CAPABILITIES,
   ],
   hasPrivateRoots: true,
+  isolatesUserFilesFrom: 'nodes',
   serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LINK_CAPABILITIES, ...LIMIT_CAPABILITIES],
   optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,

@@ -48,6 +48,7 @@ const sim: Deployment = {
   capabilities: CAPABILITIES,
   serverCapabilities: [...CAPABILITIES, ...OF_CONNECTIONS, 'disk.loss', 'process.upgrade', 'disk.file-calls'],
   hasPrivateRoots: true,
+  isolatesUserFilesFrom: 'all',
   runsComposeFiles: true,
   whyNotServer: (target) => whyNotSimulated(target)?.reason,
   commandProblem(target) {

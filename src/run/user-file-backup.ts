@@ -1,5 +1,5 @@
 /**
- * On `local`, a server may open the developer's own database, such as `db.sqlite3` beside its source. Each
+ * A real server may open the developer's own database, such as `db.sqlite3` beside its source. Each
  * command therefore remembers the user's files before its first run, and saves a copy of those that a run
  * changes. A database may consist of many files, and a part of them is no database, so later runs add to the
  * same copies.
@@ -108,7 +108,7 @@ export class UserFileBackup {
     const names = files.slice(0, NAMED_MAX).map((file) => path.relative('', file));
     const more = files.length > NAMED_MAX ? ` and ${files.length - NAMED_MAX} more` : '';
     return [
-      `${names.join(', ')}${more} changed during the run; on local, {dir} is your directory, not a copy`,
+      `${names.join(', ')}${more} changed during the run; {dir} is your directory, not a copy`,
       ...(files.some((file) => this.files.matters(file)) ? [IF_HARMLESS] : []),
       ...copies,
     ];

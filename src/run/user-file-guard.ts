@@ -105,7 +105,7 @@ export class UserFileGuard {
         : [`Make the server ${serverAdvice}`];
     return [
       `the run stopped before its load, because your ${noun} ${path.relative('', subject)} ${change}`,
-      `That ${noun} may hold real data. On local, {dir} is not a copy.`,
+      `That ${noun} may hold real data. {dir} is your directory, not a copy.`,
       LEFT_BEHIND[stage],
       ...advice,
       `If tests may write to ${name}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,

@@ -1,4 +1,4 @@
-/** The user's files that a run on `local` can reach: `{dir}`, and the paths beside it that a target names. */
+/** The user's files that a run can reach: `{dir}`, and the paths beside it that a target names. */
 import { fstatSync, type Stats } from 'node:fs';
 import path from 'node:path';
 import type { ResolvedTarget } from '../clients/resolve-target.ts';
@@ -21,9 +21,11 @@ export class UserFiles {
   readonly #ownOutput: readonly string[] = [1, 2].map((fd) => identity(fstatSync(fd)));
 
   /** Undefined unless a target file runs on the user's own files. */
-  static of({ target, deployment }: Parts): UserFiles | undefined {
+  static of({ target, workload, deployment }: Parts): UserFiles | undefined {
     const description = (target.plugin as Partial<ResolvedTarget>).resolvedFrom;
-    if (!description || deployment.name !== 'local') return undefined;
+    const isolated = deployment.isolatesUserFilesFrom;
+    const hasClientProgram = typeof target.plugin.clients[workload.name] === 'object';
+    if (!description || isolated === 'all' || (isolated === 'nodes' && !hasClientProgram)) return undefined;
     const directory = description.install?.from ?? path.dirname(target.file);
     return new UserFiles(directory, description.mayChange ?? [], JSON.stringify(description));
   }
