@@ -212,6 +212,7 @@ export { Liveness } from './core/liveness/liveness.ts';
 export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from './core/liveness/outages.ts';
 export { PERIOD_BEGINNINGS, type QuietPeriod, withoutAbandoned } from './core/liveness/periods.ts';
 export { type ClientRequest, isServed, showsProgress } from './core/liveness/requests.ts';
+export { parseLogEvent } from './core/log-event.ts';
 export { CLIENT_LOG } from './core/log-line.ts';
 export { lastMessages } from './core/log-messages.ts';
 export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';

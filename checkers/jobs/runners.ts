@@ -3,7 +3,7 @@
  * action. Once a newer lease of a job has acted, no older one may, however long its worker was paused or
  * partitioned.
  */
-import { type Anomaly, isRecord, type LogLine } from '../../src/index.ts';
+import { type Anomaly, type LogLine, parseLogEvent } from '../../src/index.ts';
 import type { Findings } from '../lib/findings.ts';
 import { msOf } from '../lib/wording.ts';
 import { areNumbers, areTexts } from './ledger.ts';
@@ -13,18 +13,11 @@ interface Act {
   readonly token: number;
 }
 
-/** Lines are `acts {…}`, or JSON with a name. */
 export function actOf(text: string): Act | undefined {
-  const isNamed = text.startsWith('acts ');
-  if (!isNamed && !text.includes('"name":"acts"')) return undefined;
-  let fields: unknown;
-  try {
-    fields = JSON.parse(isNamed ? text.slice('acts '.length) : text);
-  } catch {
-    return undefined;
-  }
-  const isAct = isRecord(fields) && areTexts(fields, ['job']) && areNumbers(fields, ['token']);
-  return isAct ? (fields as unknown as Act) : undefined;
+  const event = text.includes('acts') ? parseLogEvent(text) : undefined;
+  if (event?.name !== 'acts') return undefined;
+  const { fields } = event;
+  return areTexts(fields, ['job']) && areNumbers(fields, ['token']) ? (fields as unknown as Act) : undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 /**
  * Names the kind of event that a log line reports, so that lines that differ only in values compare equal.
  */
+import { parseLogEvent } from './log-event.ts';
 
 const CHARACTERS_MAX = 200;
 const WORDS_MAX = 6;
@@ -10,7 +11,8 @@ const WORDS_MAX = 6;
  * `12:00:01 Node n2 became leader` is `node-became-leader`.
  */
 export function logEventName(text: string, wordsMax = WORDS_MAX): string {
-  const name = /^[^\s{]+(?= \{)/.exec(text)?.[0];
+  // The name of a simulated event is read without its fields, because a search names every line.
+  const name = text.startsWith('{') ? parseLogEvent(text)?.name : /^[^\s{]+(?= \{)/.exec(text)?.[0];
   if (name !== undefined && !/\d/.test(name)) return name;
   const words =
     text

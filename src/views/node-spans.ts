@@ -3,8 +3,10 @@
  * events such as `became-leader {"term":3}`, downtime from the run's record of its processes, and the rest
  * from the evidence of faults. A role ends with the node's next role, or when it goes down.
  */
+
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { parseRoleEvent } from '../core/log-event.ts';
 import type { LogLine } from '../core/log-line.ts';
 import type { NodeOutage } from '../core/outage.ts';
 
@@ -23,9 +25,6 @@ export interface NodeSpan {
 }
 
 const GROUP_CHARS_MAX = 40;
-const BECAME = /^became-(\w+)(?: (.*))?$/s;
-/** A vote for another node, or a restart, ends any role. */
-const ENDS_ROLE = /^(voted|recovered|journal-recovered)\b/;
 
 export interface NodeSources {
   readonly history: History;
@@ -215,18 +214,16 @@ function rolesOf({ logs, endMs }: NodeSources): NodeSpan[] {
   const open = new Map<string, NodeSpan>();
   const spans: NodeSpan[] = [];
   for (const { node, timeNs, text } of logs) {
-    const became = BECAME.exec(text);
-    if (became === null && !ENDS_ROLE.test(text)) continue;
-    const group = /"of":"([^"]*)"/.exec(text)?.[1] ?? '';
+    const event = parseRoleEvent(text);
+    if (event === undefined) continue;
+    const { role, term, group } = event;
     const key = JSON.stringify([group, node]);
     const atMs = timeNs / 1e6;
     const before = open.get(key);
     if (before !== undefined) spans.push({ ...before, untilMs: atMs });
     open.delete(key);
-    const role = became?.[1];
     if (role === 'leader') spans.push(...endCandidates(open, { group, atMs }));
     if (role !== 'leader' && role !== 'candidate') continue;
-    const term = /"term":(\d{1,20})/.exec(text)?.[1];
     const name = group.replace(/-$/, '').slice(0, GROUP_CHARS_MAX) || undefined;
     const label = [role, name, term && `term ${term}`].filter(Boolean).join(' ');
     open.set(key, { node, fromMs: atMs, untilMs: endMs, kind: role, label, group: name, term });
