@@ -1,23 +1,18 @@
 /** Where a cluster runs: it starts one, and declares the faults that it can inject. */
 
 import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
+import type { ClusterObservers } from '../core/cluster-observers.ts';
 import type { TriggerSpec } from '../core/faults/trigger.ts';
-import type { FunctionWatch } from '../core/function-watch.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { ExecProblem } from '../core/install-advice.ts';
 import type { KubernetesAccess } from '../core/kubernetes-access.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { NodeId } from '../core/node.ts';
-import type { NodeEvent } from '../core/node-event.ts';
-import type { ProgramAction } from '../core/program-action.ts';
 import type { Fork } from '../core/random.ts';
 import type { RunSeries } from '../core/run-series.ts';
 import type { Scenario } from '../core/scenario.ts';
-import type { SentMessage } from '../core/sent-message.ts';
 import type { Settings } from '../core/setting.ts';
-import type { StateInvariants } from '../core/state-invariant.ts';
-import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
 import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
 import type { LearnedResources } from '../target/resource-description.ts';
@@ -62,21 +57,9 @@ export interface ClusterSpec {
   readonly whatIf?: WhatIf | undefined;
   /** Simulated runs: the events that fire triggers. */
   readonly triggers?: TriggerSpec | undefined;
-  /** Simulated runs: receives each message between nodes. */
-  readonly onSend?: ((sent: SentMessage) => void) | undefined;
-  /** Simulated runs: receives each turn before it is taken, and null after it. */
-  readonly onTurn?: ((turn: Turn | null) => void) | undefined;
   /** Simulated runs: false turns the target's invariants off. */
   readonly invariants?: false | undefined;
-  readonly wrapInvariants?: ((invariants: StateInvariants<unknown>) => StateInvariants<unknown>) | undefined;
-  /** Simulated runs: receives starts, crashes and syncs. */
-  readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
-  /** Simulated runs: receives what programs do through the kernel. */
-  readonly onAction?: ((action: ProgramAction) => void) | undefined;
-  /** Simulated runs: records the functions of native programs that run. */
-  readonly watch?: FunctionWatch | undefined;
-  /** The simulator loads the native runtime even if the target has only Node programs. */
-  readonly needsCommands?: boolean | undefined;
+  readonly observers?: ClusterObservers;
   /** Receives each send and receipt, if the deployment routes the messages itself. */
   readonly onMessage?: ((event: MessageEvent) => void) | undefined;
   /** Real runs: if the links are intercepted, the cluster retains their traffic. */

@@ -73,7 +73,7 @@ export class DebuggedRun {
       scenario,
       plan,
       catalog: context.catalog,
-      ...(mayBeNative && { onAction }),
+      ...(mayBeNative && { observers: { onAction } }),
       onCluster({ inspection }) {
         commands = inspection?.commands;
       },

@@ -1,8 +1,8 @@
 /** Learns resources in the main process, for the workers of a seed loop, and shows what was learned. */
 
 import { learnedLines } from '../catalog/resources-yaml.ts';
+import { learnedScenario } from '../run/check-only.ts';
 import { type LearningReports, type SharedCheck, sharedCheck } from '../run/learned-resources.ts';
-import { learnedScenario } from '../run.ts';
 import { describedClientOf } from '../target/described-client.ts';
 import type { Context } from './context.ts';
 import { type SeedSpec, scenarioOf } from './seeds/seed.ts';

@@ -10,56 +10,40 @@ import { faultsOf } from '../core/faults/faults.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { withLikelyCause } from '../core/verdict/leading-anomaly.ts';
-import type { Reasoned } from '../core/verdict/reason.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
-import type { CheckResult } from '../core/verdict/verdict.ts';
-import { countOutcomes, isCheckable, runCheckers } from '../run/analysis.ts';
-import { assertionResults } from '../run/assertions.ts';
-import { unknownIfBlocked } from '../run/blocked-connections.ts';
+import { countOutcomes } from '../run/analysis.ts';
 import { checkersOf } from '../run/checkers.ts';
-import { freeCheckResults } from '../run/free-checks.ts';
+import { ASSERTIONS, loadChecks } from '../run/checks.ts';
+import { type Analysis, analyze } from '../run/phases/analyze.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
-import { unknownIfStarved } from '../run/starvation.ts';
-import { type RunRecord, verdictOfRun } from '../run/verdict.ts';
+import { verdictOfRun } from '../run/verdict.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { warningsOfRun } from './run-warnings.ts';
 import { evidenceOf } from './stored-evidence.ts';
 import { faultlineVersion } from './version.ts';
 
-export type Rechecked = RunRecord & Reasoned;
+export type Rechecked = Analysis;
 
 export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rechecked> {
-  const { scenario, history, logs, result } = stored;
-  const checkers = await checkersOf(scenario, catalog);
+  const { scenario, history, logs = [], result } = stored;
   const evidence = evidenceOf(stored);
   const faults = faultsOf(history, await nemesesOf(scenario, catalog));
-  const input = { scenario, history, faults, logs, evidence };
-  const fresh: CheckResult[] = [];
+  const listed = await checkersOf(scenario, catalog);
   const isEmptied = evidence.incomplete !== undefined && history.length === 0;
-  if (!isEmptied && isCheckable(evidence, countOutcomes(history))) {
-    fresh.push(...runCheckers(checkers, input));
-    fresh.push(...(await freeCheckResults({ scenario, evidence, results: fresh }, input, catalog)));
-  }
-  fresh.push(...(await assertionResults(fresh, input, catalog)));
-  const recorded = result?.results ?? [];
-  const recordedOf = ({ checker }: CheckResult) => recorded.find((each) => each.checker === checker);
-  // Without evidence nothing shows that the logs are whole, so what was found in them stands.
-  const readsLogs = ({ checker }: CheckResult) =>
-    checker === 'assertions' || checkers.some((each) => each.name === checker && each.readsLogs);
-  const stands = (each: CheckResult) =>
-    result?.evidence === undefined && readsLogs(each) && (recordedOf(each)?.valid ?? true) !== true;
+  const checkers = isEmptied ? [] : listed;
+  const checks = await loadChecks({ scenario, checkers, isExternal: evidence.isExternal, logs }, catalog);
   // A check that passed says nothing about what is left of a damaged run.
-  const kept = recorded
-    .filter(({ valid }) => valid !== true || evidence.incomplete === undefined)
-    .filter(({ checker }) => !fresh.some((each) => each.checker === checker));
-  const found = [...fresh.map((each) => (stands(each) ? recordedOf(each)! : each)), ...kept];
-  const results = found
-    .map((each) => unknownIfBlocked(each, history, evidence.egress))
-    .map((each) => unknownIfStarved(each, history, evidence.starved));
-  const record = { scenario, history, faults, results: withLikelyCause(results, history), evidence };
-  return { ...record, ...verdictOfRun(record) };
+  const earlier = (result?.results ?? []).filter(
+    ({ valid }) => valid !== true || evidence.incomplete === undefined,
+  );
+  // Without evidence nothing shows that the logs are whole, so what was found in them stands.
+  const readsLogs = (name: string): boolean =>
+    name === ASSERTIONS || listed.some((each) => each.name === name && each.readsLogs);
+  const observed = earlier.filter(
+    ({ checker, valid }) => result?.evidence === undefined && readsLogs(checker) && valid !== true,
+  );
+  return analyze({ scenario, history, faults, logs: stored.logs, evidence, checks, observed, earlier });
 }
 
 /** The stored result of a whole run, with the verdict that the current rule gives it. */

@@ -41,16 +41,8 @@ export function runCheckers(
   const hasMainChecker = checkers.some(({ isAuxiliary }) => !isAuxiliary);
   return checkers.map((checker) => {
     const own = checkSafely(checker, () => withServingNodes(checker.check(history, context), history));
-    const result = checker.isAuxiliary && hasMainChecker ? asAuxiliary(own) : own;
-    return evidence?.heldUp === undefined ? result : afterHoldUp(result, checker, evidence.heldUp);
+    return checker.isAuxiliary && hasMainChecker ? asAuxiliary(own) : own;
   });
-}
-
-/** An anomaly that more time may have cured proves nothing if the deployment has taken that time away. */
-function afterHoldUp(result: CheckResult, { curableByWaiting }: Checker, heldUp: string): CheckResult {
-  const isCurable = result.anomalies.every(({ type }) => curableByWaiting?.includes(type) !== false);
-  if (result.valid !== false || !isCurable) return result;
-  return { ...result, valid: 'unknown', summary: `${result.summary}; but ${heldUp}`, anomalies: [] };
 }
 
 /**

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { Catalog } from '../catalog.ts';
 import { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { runCheckers } from './analysis.ts';
 import { checkersOf } from './checkers.ts';
 
 const catalog = new Catalog();
@@ -90,16 +89,4 @@ describe('--checker-option', () => {
       if (known.length > 0) expect(plugin.create({}).configuration, plugin.name).toBeDefined();
     }
   });
-});
-
-it('a node that the deployment has kept down leaves only the anomalies that no waiting cures', () => {
-  const checkers = ['unavailable', 'stale-read'].map((type) => ({
-    curableByWaiting: ['unavailable'],
-    check: () => ({ valid: false, summary: type, anomalies: [{ type, ops: [] }] }),
-  }));
-  const input = { history: DELIVERED_TWICE, faults: [], evidence: { heldUp: 'n1 was kept down' } };
-  expect(runCheckers(checkers, input)).toMatchObject([
-    { valid: 'unknown', summary: 'unavailable; but n1 was kept down' },
-    { valid: false },
-  ]);
 });

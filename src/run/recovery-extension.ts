@@ -11,11 +11,10 @@ import { NS_PER_S } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
-import { assertionChecker } from './assertions.ts';
 import { checkersOf } from './checkers.ts';
+import { type Checks, loadChecks } from './checks.ts';
 import { finalAnomalies, type TimedRecord } from './final-anomalies.ts';
-import { freeOutageCheckers } from './free-checks.ts';
-import { boundResults } from './recovery-bounds.ts';
+import { analyze } from './phases/analyze.ts';
 
 /** A run in progress. Its results are those of the cluster, such as exits and state invariants. */
 export type RunSoFar = TimedRecord & Pick<CheckInput, 'logs'>;
@@ -30,39 +29,34 @@ export class RecoveryExtension {
   /** The periods that the run may still get, the shortest first. */
   #periods: readonly RecoveryPeriod[];
   /** By the length of the period, which is the bound of the liveness checks. */
-  readonly #checkers: ReadonlyMap<number, readonly Checker[]>;
-  readonly #assertions: Checker;
+  readonly #checks: ReadonlyMap<number, Checks>;
 
   /** Loads the checkers in advance, because a generator cannot wait for a promise. */
   static async create(
     scenario: Scenario,
     periods: readonly RecoveryPeriod[],
+    isExternal: boolean,
     catalog: Catalog,
   ): Promise<RecoveryExtension> {
-    const checkers = new Map<number, readonly Checker[]>();
+    const checks = new Map<number, Checks>();
     // Only a real run is checked during its last period.
     for (const { recoveryS } of [scenario, ...(isSimulated(scenario) ? periods.slice(0, -1) : periods)]) {
       const bounded = { ...scenario, recoveryS };
-      const listed = await checkersOf(bounded, catalog);
-      checkers.set(recoveryS, [...listed, ...(await freeOutageCheckers(bounded, listed, catalog))]);
+      const checkers = await checkersOf(bounded, catalog);
+      checks.set(recoveryS, await loadChecks({ scenario: bounded, checkers, isExternal }, catalog));
     }
-    return new RecoveryExtension(periods, checkers, await assertionChecker(catalog));
+    return new RecoveryExtension(periods, checks);
   }
 
-  private constructor(
-    periods: readonly RecoveryPeriod[],
-    checkers: ReadonlyMap<number, readonly Checker[]>,
-    assertions: Checker,
-  ) {
+  private constructor(periods: readonly RecoveryPeriod[], checks: ReadonlyMap<number, Checks>) {
     this.#periods = periods;
-    this.#checkers = checkers;
-    this.#assertions = assertions;
+    this.#checks = checks;
   }
 
   decide(run: RunSoFar, hasFinalReads: boolean): ExtensionDecision | undefined {
     const period = hasFinalReads ? this.#periodAfterReads(run) : this.#periodAfterLoad(run);
     if (period === undefined) return undefined;
-    const checkers = this.#checkers.get(run.scenario.recoveryS)!;
+    const checkers = this.#checkersOf(run);
     const ofOutages = checkers.filter(findsOutages);
     const ofData = checkers.filter(waitsForData);
     // A real seed does not run again for an unknown verdict, so its run waits until a doubt has cleared.
@@ -83,10 +77,9 @@ export class RecoveryExtension {
   }
 
   hasFinalAnomaly(run: RunSoFar): boolean {
-    const checkers = this.#checkers.get(run.scenario.recoveryS)!;
-    const checked = runCheckers([...checkers, this.#assertions], run);
-    const results = [...run.results, ...checked, ...boundResults(run)];
-    return finalAnomalies({ ...run, results }, checkers).length > 0;
+    const checks = this.#checks.get(run.scenario.recoveryS)!;
+    const { results } = analyze({ ...run, checks, observed: run.results });
+    return finalAnomalies({ ...run, results }, this.#checkersOf(run)).length > 0;
   }
 
   /**
@@ -95,7 +88,7 @@ export class RecoveryExtension {
    */
   coveringPeriod(run: RunSoFar): RecoveryPeriod | undefined {
     if (run.scenario.recoverWithinS !== undefined) return undefined;
-    const checkers = this.#checkers.get(run.scenario.recoveryS)!;
+    const checkers = this.#checkersOf(run);
     const spans = runCheckers(checkers.filter(findsOutages), run).flatMap(({ anomalies }) =>
       anomalies.map(({ span }) => span),
     );
@@ -110,6 +103,11 @@ export class RecoveryExtension {
     // A longer period would also give more time to the checkers of the data, which this run has not observed.
     const others = period && runCheckers(checkers.filter(waitsForData), run);
     return others?.every(({ valid }) => valid !== false) ? period : undefined;
+  }
+
+  #checkersOf({ scenario }: RunSoFar): readonly Checker[] {
+    const { listed, partialOutages } = this.#checks.get(scenario.recoveryS)!;
+    return partialOutages === undefined ? listed : [...listed, partialOutages];
   }
 
   #periodAfterLoad({ scenario }: RunSoFar): RecoveryPeriod | undefined {

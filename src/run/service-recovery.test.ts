@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { testCommands } from '../../checkers/test-commands.ts';
-import { contextOf, faultOf, historyOf } from '../../checkers/testing/history.ts';
-import { freeCheckResults } from './free-checks.ts';
+import { faultOf, historyOf } from '../../checkers/testing/history.ts';
+import { checkRun } from './checks.ts';
 
 const kill = (node: string, atS: number, untilS: number) => ({
   ...faultOf(atS * 1000, untilS * 1000),
@@ -22,8 +22,8 @@ async function check([downS, upS]: number[], faults, options = {}, listing = {})
   const setup = { process: 0, f: 'setup', output: { services: ['api'], ...listing }, fromMs: 0, toMs: 1 };
   const history = historyOf([setup, ...probes]);
   const scenario = { settings: { startTimeoutS: { value: 25 } }, recoveryS: 10, ...options };
-  const results = [testCommands().check(history, contextOf({ faults }))];
-  return (await freeCheckResults({ scenario, results }, { history, faults }))[0];
+  const checks = { listed: [testCommands()] };
+  return checkRun({ scenario, history, faults, evidence: {}, checks })[1];
 }
 
 const DB = kill('db', 2, 5);

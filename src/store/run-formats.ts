@@ -325,6 +325,7 @@ const result = v.object({
       valid: verdict,
       summary: string,
       anomalies: v.array(anomaly),
+      excused: v.optional(v.object({ by: string, anomalies: v.array(anomaly) })),
       examined: v.optional(v.object({ count: number, unit: string })),
       stats: v.optional(v.object({})),
       warnings: v.optional(strings),

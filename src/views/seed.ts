@@ -10,7 +10,7 @@ import type { EgressEvidence } from '../core/verdict/egress.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
 import { isFinding, isIdle } from '../core/verdict/reason.ts';
 import type { Counts, RunResult } from '../core/verdict/run-result.ts';
-import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
+import type { Anomaly, CheckResult, ExcuseCode, Verdict } from '../core/verdict/verdict.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { Metrics } from './metrics.ts';
 import type { SearchSummary } from './search.ts';
@@ -23,6 +23,20 @@ export function anomaliesOf(results: readonly CheckResult[]): CheckerAnomaly[] {
   return bySeverity(
     results.flatMap(({ checker, anomalies }) => anomalies.map((each) => ({ checker, ...each }))),
   );
+}
+
+/** An anomaly that does not count against the system, without its witness. */
+export interface ExcusedAnomaly extends Pick<CheckerAnomaly, 'checker' | 'type' | 'message'> {
+  readonly by: ExcuseCode;
+}
+
+/** The first excused anomaly of each checker. */
+export function excusedField(results: readonly CheckResult[]): Pick<SeedResult, 'excused'> {
+  const excused = results.flatMap(({ checker, excused }) => {
+    const first = excused?.anomalies[0];
+    return first === undefined ? [] : { by: excused!.by, checker, type: first.type, message: first.message };
+  });
+  return excused.length === 0 ? {} : { excused };
 }
 
 export interface SeedResult extends RecoveryNotes {
@@ -64,6 +78,7 @@ export interface SeedResult extends RecoveryNotes {
   readonly durationMs: number;
   readonly figures: Metrics;
   readonly anomalies: readonly CheckerAnomaly[];
+  readonly excused?: readonly ExcusedAnomaly[];
   /** Omitted if the run reported none. */
   readonly assertions?: readonly AssertionSummary[];
   /** It may be large, so soaks and suites do not retain it. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { History } from '../../src/core/history/history.ts';
 import { TRAITS } from '../../src/core/verdict/anomaly-traits.ts';
-import { unknownIfBlocked } from '../../src/run/blocked-connections.ts';
+import { withExcuses } from '../../src/run/excuses/excuses.ts';
 import { InProcessUser } from './in-process.ts';
 
 const OPTIONS = 'app.json --on ./fake.mjs -t 1 --recovery 0 --nemesis none';
@@ -91,7 +91,8 @@ it.each([
 ])('weighs %s against a blocked connection', (_, traits, expected) => {
   const anomalies = traits.map((each) => ({ type: 'x', message: '', ops: [], atNs: 6, ...each }));
   const result = { checker: 'c', valid: false, summary: '', anomalies };
-  const { valid, summary } = unknownIfBlocked(result, new History(), egressWith('blocked', 5));
+  const evidence = { egress: egressWith('blocked', 5) };
+  const [{ valid, summary }] = withExcuses([result], { history: new History(), evidence });
   expect([valid, /192.0.2.1:80.* add pg.prod to "share"/.test(summary)]).toEqual([
     expected,
     expected !== false,

@@ -42,7 +42,7 @@ it.each(replayed.map((known) => [planNameOf(known), known] as const))(
     const request = { scenario, plan, catalog };
     const [logs, messages] = [[], []];
     const recorder = { dir: '', op() {}, log: (line) => logs.push(line) };
-    const outcome = await run({ ...request, recorder, onSend: (sent) => messages.push(sent) });
+    const outcome = await run({ ...request, recorder, observers: { onSend: (sent) => messages.push(sent) } });
     const anomalies = outcome.results.flatMap(({ checker, anomalies }) =>
       anomalies.map((each) => ({ ...each, checker })),
     );

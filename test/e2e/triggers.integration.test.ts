@@ -31,7 +31,7 @@ async function test(input: Partial<ScenarioInput>) {
   const logs: { node: string; timeNs: number; text: string }[] = [];
   const sent: SentMessage[] = [];
   const recorder = { dir: '', op: (op: object) => ops.push(op as Op), log: logs.push.bind(logs) };
-  const outcome = await run({ scenario, recorder, onSend: (message) => sent.push(message) });
+  const outcome = await run({ scenario, recorder, observers: { onSend: (message) => sent.push(message) } });
   const triggered = ops
     .filter(({ type, process }) => type === 'invoke' && process === 'nemesis')
     .map(({ f, timeNs, value }) => ({

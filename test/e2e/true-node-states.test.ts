@@ -94,8 +94,10 @@ it('every state and pair of leaders that a report names is real', async () => {
           record(line.node, line.timeNs, line.text);
         },
       },
-      onNodeEvent: ({ kind, node, timeNs }) =>
-        void (['started', 'killed'].includes(kind) && record(node, timeNs, kind)),
+      observers: {
+        onNodeEvent: ({ kind, node, timeNs }) =>
+          void (['started', 'killed'].includes(kind) && record(node, timeNs, kind)),
+      },
     });
     // Runs of earlier releases have no record of outages.
     const inferred = nodeSpansOf({ history, logs, faults, endMs: durationMs });

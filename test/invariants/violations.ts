@@ -38,7 +38,7 @@ export async function violationsOf(input: ScenarioInput, options: Options = {}):
       return invariants(Object.assign(Object.create(cluster), { fail }));
     };
   const scenario = await resolveScenario(input);
-  const { results } = await run({ scenario, wrapInvariants, ...(signal && { signal }) });
+  const { results } = await run({ scenario, observers: { wrapInvariants }, ...(signal && { signal }) });
   const { valid, summary, anomalies } = results.find(({ checker }) => checker === 'invariants')!;
   // A monitor that throws reports no violation, which must not pass for a correct run.
   if (valid === 'unknown') throw new Error(summary);

@@ -293,7 +293,9 @@ export async function runScript(input, script) {
     nodes: parts.nodes,
     needs: usedCapabilities({ ...parts, nemeses }),
     runDir: '',
-    onSend: ({ from, to, message }) => driver.packets.push({ from, to, kind: messageKind(message) }),
+    observers: {
+      onSend: ({ from, to, message }) => driver.packets.push({ from, to, kind: messageKind(message) }),
+    },
     onLog(line) {
       driver.logs.push(line);
       note(line.timeNs, `${line.node} logs: ${line.text}`);

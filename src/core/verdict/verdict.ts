@@ -132,6 +132,14 @@ export interface Examined {
   readonly isSituational?: boolean;
 }
 
+export type ExcuseCode = 'held-up' | 'blocked-connection' | 'starvation' | 'warm-up';
+
+/** Anomalies that prove nothing against the system, because a circumstance of the run explains them. */
+export interface Excused {
+  readonly by: ExcuseCode;
+  readonly anomalies: readonly Anomaly[];
+}
+
 /** What one checker found. */
 export interface CheckResult {
   readonly checker: string;
@@ -143,6 +151,8 @@ export interface CheckResult {
   readonly anomalies: readonly Anomaly[];
   /** The result is unknown, and not invalid, because the system was as slow before any fault. */
   readonly excuse?: 'slow-start';
+  /** What made the result invalid before an excuse made it unknown. Added by faultline. */
+  readonly excused?: Excused;
   /** Every bundled checker reports it with a valid or an invalid verdict. */
   readonly examined?: Examined;
   /** Sentences that limit what a valid verdict means. They are shown beside the verdict. */

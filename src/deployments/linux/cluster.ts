@@ -155,7 +155,7 @@ export class RealCluster implements Cluster {
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
     await this.#backend.links?.clearSteps();
     if (this.#signal?.aborted) throw interruptedError();
-    const { onNodeEvent, series } = this.#clientHost.spec;
+    const { observers: { onNodeEvent } = {}, series } = this.#clientHost.spec;
     const meter = new CpuMeter(() => this.#backend.containerIds ?? []);
     // The meter's first look at the machine's processes is the slowest, and must not delay the load.
     this.#cpuWatch ??= new CpuWatch(() => meter.measure(), this.#state.nowNs, series?.overlaps);

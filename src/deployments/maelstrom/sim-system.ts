@@ -67,8 +67,8 @@ export class MaelstromSystem implements SimSystem {
     const kernel = new Kernel(world, REAL_DISK);
     this.#command = commandOf(target.maelstrom, kernel.files);
     this.#launcher = new Launchers(kernel, runtimes);
-    if (spec.watch !== undefined)
-      this.#launcher.watchFunctions(spec.watch, this.#command.context.projects ?? []);
+    if (spec.observers?.watch !== undefined)
+      this.#launcher.watchFunctions(spec.observers.watch, this.#command.context.projects ?? []);
     this.#runtime = this.#launcher.of(NODE_RUNTIME);
     this.gaps = new GapGuard(world, this.#launcher);
     this.#session = new Session(spec, () => world.nowNs);

@@ -87,11 +87,11 @@ export function hasNativeCommand(target: Server): boolean {
 
 /** True only if it is certain before the run. */
 export function runsOnlyNode(target: Server, spec: ClusterSpec): boolean {
-  const { workload, nodes, settings, needsCommands } = spec;
+  const { workload, nodes, settings, observers } = spec;
   const isNode = ([words, context]: CheckedCommand) =>
     context.runtime !== 'native' && mentionsNode(words, context);
   return (
-    needsCommands !== true &&
+    observers?.needsCommands !== true &&
     spec.nativeNodes === undefined &&
     typeof target.clients[workload] === 'function' &&
     commandLinesOf(target, nodes.length, settings).every(isNode)

@@ -128,7 +128,7 @@ export class ServerSystem implements SimSystem {
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = installFolderOf(spec);
     this.#kernel.files.expose(installFolder);
-    if (spec.watch !== undefined) launcher.watchFunctions(spec.watch, projectsOf(spec));
+    if (spec.observers?.watch !== undefined) launcher.watchFunctions(spec.observers.watch, projectsOf(spec));
     const machines = spec.nodes.map((node) => ({
       node,
       host: addressOf(world.machine(node)),

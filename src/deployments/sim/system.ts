@@ -66,9 +66,9 @@ export interface SimSystem {
 }
 
 export function invariantsOf(spec: ClusterSpec): StateInvariants<unknown> | undefined {
-  const { target, invariants, wrapInvariants } = spec;
+  const { target, invariants, observers } = spec;
   if (invariants === false) return undefined;
-  return target.invariants && (wrapInvariants?.(target.invariants) ?? target.invariants);
+  return target.invariants && (observers?.wrapInvariants?.(target.invariants) ?? target.invariants);
 }
 
 export type SimSystemFactory = (world: SimWorld, lateExits: SimLateExits) => SimSystem;

@@ -41,7 +41,12 @@ export async function execAt(moment: Moment, command: NodeCommand, replay: Repla
     if (moment.kind === 'time') cluster.inspection!.commands!.addTurnAt(moment.timeNs);
   };
   try {
-    await replay({ ...hooks, onCluster, needsCommands: true, signal: load.signal });
+    await replay({
+      ...hooks,
+      onCluster,
+      observers: { ...hooks.observers, needsCommands: true },
+      signal: load.signal,
+    });
   } catch (error) {
     if (!(error instanceof FaultlineError && error.code === RUN_TAKEN_OVER)) throw error;
   }

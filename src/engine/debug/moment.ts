@@ -84,7 +84,7 @@ const CAUSED_BY_OP = -1;
 export function hooksFor(
   moment: Moment,
   listener: MomentListener,
-): Pick<RunRequest, 'onCluster' | 'onTurn' | 'recorder'> & { finish(): void } {
+): Pick<RunRequest, 'onCluster' | 'observers' | 'recorder'> & { finish(): void } {
   let inspection: Inspection;
   let isReached = false;
   const reach = (): void => {
@@ -107,10 +107,12 @@ export function hooksFor(
     onCluster(cluster) {
       inspection = cluster.inspection!;
     },
-    onTurn(turn) {
-      const isOwn = turn !== null && belongs(turn);
-      if (isOwn || (turn !== null && turn.timeNs > moment.timeNs)) reach();
-      if (isReached) listener.onTurn(isOwn ? turn : null);
+    observers: {
+      onTurn(turn) {
+        const isOwn = turn !== null && belongs(turn);
+        if (isOwn || (turn !== null && turn.timeNs > moment.timeNs)) reach();
+        if (isReached) listener.onTurn(isOwn ? turn : null);
+      },
     },
     recorder: {
       dir: '',

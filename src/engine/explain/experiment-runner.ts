@@ -52,8 +52,7 @@ export class ExperimentRunner {
     const { results, history } = await run({
       scenario,
       catalog: this.#catalog,
-      onTurn,
-      wrapInvariants: (invariants) => withoutProbes(invariants, probes),
+      observers: { onTurn, wrapInvariants: (invariants) => withoutProbes(invariants, probes) },
       soughtChecker: failure.checker,
       ...(plan && { plan }),
       ...(load && { load }),

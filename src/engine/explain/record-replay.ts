@@ -40,6 +40,7 @@ export async function recordReplay(
   const events: NodeEvent[] = [];
   const onNodeEvent = (event: NodeEvent) => events.push(event);
   const actions: ProgramAction[] = [];
+  const onAction = (action: ProgramAction) => actions.push(action);
   const {
     history,
     faults,
@@ -51,10 +52,8 @@ export async function recordReplay(
     plan,
     catalog,
     recorder,
-    onSend,
-    onNodeEvent,
+    observers: { onSend, onNodeEvent, ...(hasActions && { onAction }) },
     ...(signal && { signal }),
-    ...(hasActions && { onAction: (action: ProgramAction) => actions.push(action) }),
   });
   const [anomaly] = anomaliesLike(failure, results);
   const witness = anomaly?.ops ?? [];

@@ -45,7 +45,7 @@ export async function runRecorded(
     mayExtendRecovery(spec) && seed.valid === false && failed && (await realWarmUpMs(failed, context));
   if (warmUpMs) {
     observer.note(`faultline: seed ${seed.seed} met a warm-up, so its invalid run counts as unknown`);
-    return { result: excusedByWarmUp(seed, warmUpMs), run };
+    return { result: excusedByWarmUp(seed, failed!, warmUpMs), run };
   }
   // The checks of an interrupted run neither confirm nor rule out an anomaly that waiting may cure.
   const undecided = isCurable && failed ? unconfirmed(failed, deciding) : provisional;

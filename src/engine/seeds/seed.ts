@@ -2,6 +2,7 @@
 
 import type { Catalog } from '../../catalog.ts';
 import { isBurst } from '../../core/burst.ts';
+import type { ClusterObservers } from '../../core/cluster-observers.ts';
 import type { WatchRequest } from '../../core/function-watch.ts';
 import { recoveryNotes, type SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import type { Plan } from '../../core/plan.ts';
@@ -15,9 +16,9 @@ import {
 } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
+import { failingOnErrors } from '../../run/checks.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
-import { failingOnErrors } from '../../run/free-checks.ts';
 import { learnedFields } from '../../run/learned-resources.ts';
 import { fallbackFields } from '../../run/native-fallback.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
@@ -25,7 +26,7 @@ import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
 import { metricsOf } from '../../views/metrics.ts';
 import { probesOf } from '../../views/probes.ts';
-import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
+import { anomaliesOf, excusedField, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { writeCoverageOf } from '../coverage/write-coverage.ts';
 import { afterReplay, replayOf } from '../determinism-check.ts';
@@ -111,7 +112,9 @@ export interface Provisional {
   readonly result: SeedResult;
 }
 
-export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder' | 'watch'> {
+export interface SeedOptions
+  extends Pick<RunRequest, 'signal' | 'recorder'>,
+    Pick<ClusterObservers, 'watch'> {
   readonly catalog: Catalog;
   /** Cuts off the first run. A seed that has failed by then continues until its verdict is confirmed. */
   readonly deadline?: AbortSignal;
@@ -135,6 +138,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
   const monitored = { catalog, signal, ...options.monitor?.hooks(scenario) };
   const request = { scenario, ...plan, ...monitored, ...(recorder && { recorder }), recordTrace };
+  const observers = { watch: options.watch };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
   const longest = { ...whole, ...longer.at(-1) };
@@ -159,7 +163,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   let outcome = await withDeadline(
     deadline,
     () => provisional === undefined,
-    (cutOff) => extending(scenario, { signal: AbortSignal.any([signal, cutOff]), watch: options.watch }),
+    (cutOff) => extending(scenario, { signal: AbortSignal.any([signal, cutOff]), observers }),
   );
   // No command reproduces a run that the deadline has cut off, so its anomaly needs the whole run.
   if (outcome.valid === false && outcome.evidence.interrupted && !signal.aborted && !isHung(outcome)) {
@@ -176,7 +180,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     if (period === undefined || isWhole || !(await mayPassLater(outcome, catalog))) break;
     onExtend(outcome);
     if (signal.aborted) return provisional!;
-    outcome = await extending({ ...whole, ...period }, { watch: options.watch });
+    outcome = await extending({ ...whole, ...period }, { observers });
   }
   if (outcome === first && !signal.aborted && (await hasDoubtfulAnomalies(first, catalog))) {
     announce(seedResultOf(scenario, first, null));
@@ -194,7 +198,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   announce(failure);
   const runControl = (control: Scenario): Promise<RunOutcome> => run({ ...monitored, scenario: control });
   const warmUpMs = mayExtendRecovery(spec) ? await explainingWarmUpMs(outcome, runControl) : undefined;
-  if (warmUpMs !== undefined) return { ...excusedByWarmUp(failure, warmUpMs), seed };
+  if (warmUpMs !== undefined) return { ...excusedByWarmUp(failure, outcome, warmUpMs), seed };
   const shorter = options.shortens ? await shorterRun(outcome, monitored) : undefined;
   const failed = shorter ?? outcome;
   // Breakpoints may have caused the failure, and only a run without them can show that.
@@ -336,6 +340,7 @@ export function seedResultOf(
     ...(outcome.trace?.length !== undefined && { events: outcome.trace.length }),
     figures: metricsOf(results),
     anomalies: anomaliesOf(results),
+    ...excusedField(results),
     ...(assertions.length > 0 && { assertions }),
     coverage: {
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),

@@ -15,8 +15,9 @@ import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { withoutNemeses } from '../../rca/variants.ts';
+import { warmUpExcuse, withExcuses } from '../../run/excuses/excuses.ts';
 import type { RunOutcome } from '../../run.ts';
-import { anomaliesOf, type SeedResult } from '../../views/seed.ts';
+import { anomaliesOf, excusedField, type SeedResult } from '../../views/seed.ts';
 import { PROMPT_MS, WARM_UP_S_MAX } from '../search/warm-up.ts';
 
 /** The requests to a working system hardly overlap at this rate. */
@@ -60,14 +61,14 @@ export async function explainingWarmUpMs(
 }
 
 /** Such a seed has tested nothing, so it does not count if another seed is valid. */
-export function excusedByWarmUp(seed: SeedResult, warmUpMs: number): SeedResult {
-  const message =
-    `the system failed requests for its first ${Math.round(warmUpMs / 1000)} s, also under a light load, and ` +
-    'then kept serving, so the seed met only its warm-up; make `ready` or `setUp` wait until it serves';
+export function excusedByWarmUp(seed: SeedResult, failed: FailedRun, warmUpMs: number): SeedResult {
+  const results = withExcuses(failed.results, { ...failed, warmUpMs });
+  const message = warmUpExcuse(warmUpMs);
   return {
     ...seed,
     ...reasoned([{ code: 'untested', message }]),
-    anomalies: [],
+    anomalies: anomaliesOf(results),
+    ...excusedField(results),
     warnings: [...(seed.warnings ?? []), message],
     ...(seed.coverage && { coverage: { ...seed.coverage, warmUpMs } }),
   };

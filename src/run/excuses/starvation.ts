@@ -3,30 +3,29 @@
  * result is wrong at any speed, so only a lack of progress and a missed bound are excused. `CpuWatch` makes
  * the measurements.
  */
-import { type History, NONE } from '../core/history/history.ts';
-import { isLiveness } from '../core/verdict/anomalies.ts';
-import type { Anomaly, CheckResult, TimeSpan } from '../core/verdict/verdict.ts';
+import { type History, NONE } from '../../core/history/history.ts';
+import { isLiveness } from '../../core/verdict/anomalies.ts';
+import type { Anomaly, TimeSpan } from '../../core/verdict/verdict.ts';
 
 /** A brief stall does not explain a long outage. */
 const STARVED_RATIO_MIN = 0.5;
 
-/** The result becomes unknown if starvation explains all of its anomalies. */
-export function unknownIfStarved(
-  result: CheckResult,
+/** How starvation explains all of these anomalies, if it does. */
+export function starvationExcuse(
+  anomalies: readonly Anomaly[],
   history: History,
   starved: readonly TimeSpan[] = [],
-): CheckResult {
-  const { valid, anomalies, summary } = result;
-  if (valid !== false || starved.length === 0 || anomalies.length === 0) return result;
-  if (!anomalies.every((anomaly) => anomaly.span || isLiveness(anomaly))) return result;
+): string | undefined {
+  if (starved.length === 0) return undefined;
+  if (!anomalies.every((anomaly) => anomaly.span || isLiveness(anomaly))) return undefined;
   const spans = anomalies.map((anomaly) => anomaly.span ?? witnessSpan(anomaly, history));
   const ratios = spans.map((span) => coveredRatio(span, starved));
-  if (ratios.some((ratio) => ratio < STARVED_RATIO_MIN)) return result;
+  if (ratios.some((ratio) => ratio < STARVED_RATIO_MIN)) return undefined;
   const [from, until] = [spans[0]!.fromNs, spans[0]!.untilNs].map((ns) => (ns / 1e9).toFixed(1));
-  const excuse =
+  return (
     `other programs starved the run of CPU for ${Math.round(100 * ratios[0]!)}% of the time from ` +
-    `${from} s to ${until} s, so repeat the run on a less busy machine`;
-  return { ...result, valid: 'unknown', summary: `${summary}; but ${excuse}`, anomalies: [] };
+    `${from} s to ${until} s, so repeat the run on a less busy machine`
+  );
 }
 
 /** From the first invocation of the witness to its last completion. Without a witness, the whole history. */

@@ -2,27 +2,29 @@
  * A system that the run has cut off from something that it needs may fail without having a bug. A wrong
  * result is wrong whatever was unreachable, so only errors and a lack of progress are excused.
  */
-import type { History } from '../core/history/history.ts';
-import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
-import { describeConnections, type EgressEvidence, type OutsideDestination } from '../core/verdict/egress.ts';
-import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import type { History } from '../../core/history/history.ts';
+import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
+import {
+  describeConnections,
+  type EgressEvidence,
+  type OutsideDestination,
+} from '../../core/verdict/egress.ts';
+import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { witnessSpan } from './starvation.ts';
 
-/** The result becomes unknown if earlier blocked connections can explain all of its anomalies. */
-export function unknownIfBlocked(
-  result: CheckResult,
+/** How earlier blocked connections can explain all of these anomalies, if they can. */
+export function blockedExcuse(
+  anomalies: readonly Anomaly[],
   history: History,
   egress: EgressEvidence | undefined,
-): CheckResult {
-  const { valid, anomalies, summary } = result;
-  if (valid !== false || egress === undefined || anomalies.length === 0) return result;
+): string | undefined {
+  if (egress === undefined) return undefined;
   const blocked = egress.destinations.filter(({ outcome }) => outcome === 'blocked');
   const causes = anomalies.map((anomaly) =>
     blocked.filter((each) => mayCause(each, anomaly) && each.firstNs <= endNs(anomaly, history)),
   );
-  if (causes.some((each) => each.length === 0)) return result;
-  const excuse = `the run had blocked ${describeConnections([...new Set(causes.flat())])}`;
-  return { ...result, valid: 'unknown', summary: `${summary}; but ${excuse}`, anomalies: [] };
+  if (causes.some((each) => each.length === 0)) return undefined;
+  return `the run had blocked ${describeConnections([...new Set(causes.flat())])}`;
 }
 
 function mayCause({ sources }: OutsideDestination, anomaly: Anomaly): boolean {

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import { historyOf } from '../../../checkers/testing/history.ts';
+import { TRAITS } from '../../core/verdict/anomaly-traits.ts';
+import { analyze } from './analyze.ts';
+
+const history = historyOf([{ process: 0, f: 'read', fromMs: 0, toMs: 10 }]);
+const scenario = { on: 'local', nemeses: [], rate: 1, recoveryS: 10, settings: {} };
+const OUTAGE = { type: 'unavailable', message: 'no response', ops: [0], ...TRAITS.outage };
+const LOSS = { type: 'lost', message: 'a write is lost', ops: [0], ...TRAITS.lost };
+const BLOCKED = {
+  address: '192.0.2.1',
+  port: 80,
+  protocol: 'tcp',
+  outcome: 'blocked',
+  sources: ['n1'],
+  firstNs: 0,
+};
+
+const failing = (checker, anomaly) => ({
+  checker,
+  valid: false,
+  summary: anomaly.type,
+  anomalies: [anomaly],
+});
+const checkerOf = (result) => ({
+  name: result.checker,
+  curableByWaiting: ['unavailable'],
+  check: () => result,
+});
+
+function analyzed(results, more = {}) {
+  const checks = { listed: results.map(checkerOf) };
+  return analyze({ scenario, history, faults: [], evidence: {}, checks, observed: [], ...more });
+}
+
+it.each([
+  ['held-up', { heldUp: 'n1 was kept down' }],
+  ['blocked-connection', { egress: { destinations: [BLOCKED], gaps: [] } }],
+  ['starvation', { starved: [{ fromNs: 0, untilNs: 1e9 }] }],
+])('%s excuses an outage but no lost write, and the result keeps what was excused', (by, evidence) => {
+  const { valid, results } = analyzed([failing('a', OUTAGE), failing('b', LOSS)], { evidence });
+  expect(valid).toBe(false);
+  expect(results).toMatchObject([
+    { valid: 'unknown', anomalies: [], excused: { by, anomalies: [OUTAGE] } },
+    { valid: false, anomalies: [LOSS] },
+  ]);
+  expect(analyzed([failing('a', OUTAGE)], { evidence }).valid).toBe('unknown');
+});
+
+it('a hold-up does not excuse what the cluster has observed', () => {
+  const observed = [failing('node-health', OUTAGE)];
+  expect(analyzed([], { observed, evidence: { heldUp: 'n1 was kept down' } }).valid).toBe(false);
+});
+
+it('an earlier result stands only if its check is not repeated, and an observed one always does', () => {
+  const passed = ['a', 'b'].map((checker) => ({ checker, valid: true, summary: '', anomalies: [] }));
+  const more = { earlier: [failing('a', LOSS), failing('c', LOSS)], observed: [failing('b', LOSS)] };
+  const verdicts = analyzed(passed, more).results.map(({ checker, valid }) => `${checker} ${valid}`);
+  expect(verdicts).toEqual(['a true', 'b false', 'c false']);
+});

@@ -1,0 +1,41 @@
+/**
+ * The last phase of a run: derive the verdict from the record. A live run, a stored run and a run in progress
+ * all use this function, so they cannot disagree.
+ */
+import type { EnvironmentMask } from '../../clients/environment-mask.ts';
+import { withLikelyCause } from '../../core/verdict/leading-anomaly.ts';
+import type { Reasoned } from '../../core/verdict/reason.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
+import { type CheckedRun, checkRun } from '../checks.ts';
+import { withExcuses } from '../excuses/excuses.ts';
+import { observedRecoveryNotes } from '../recovery-bounds.ts';
+import { type RunRecord, verdictOfRun } from '../verdict.ts';
+
+export interface CollectedRecord extends CheckedRun {
+  /** What only the cluster could know, such as a node's exit or a hang. It overrides a check of that name. */
+  readonly observed: readonly CheckResult[];
+  /** The results of an earlier analysis. Each stands unless this analysis repeats its check. */
+  readonly earlier?: readonly CheckResult[];
+  /** What limits the meaning of an invalid verdict, or of any other. */
+  caveat?(isInvalid: boolean): CheckResult | undefined;
+  /** Hides the user's secrets in the results. A stored record is already masked. */
+  readonly mask?: EnvironmentMask;
+}
+
+export type Analysis = RunRecord & Reasoned;
+
+export function analyze(record: CollectedRecord): Analysis {
+  const { scenario, history, faults, observed, earlier = [] } = record;
+  const masked = <T>(data: T): T => record.mask?.messages(data) ?? data;
+  const checked = except(checkRun(record), observed);
+  const found = [...checked, ...observed, ...except(earlier, [...checked, ...observed])];
+  const caveat = record.caveat?.(found.some(({ valid }) => valid === false));
+  const excused = withExcuses(caveat === undefined ? found : [...found, caveat], { ...record, checked });
+  const results = withLikelyCause(excused, history);
+  const run = { scenario, history, faults, ...masked({ results, evidence: record.evidence }) };
+  return { ...run, ...verdictOfRun(run), ...masked(observedRecoveryNotes(run)) };
+}
+
+function except(results: readonly CheckResult[], others: readonly CheckResult[]): CheckResult[] {
+  return results.filter(({ checker }) => !others.some((other) => other.checker === checker));
+}

@@ -1,0 +1,45 @@
+/** The live view of a run that the progress line and the seed timers read. */
+import type { Cluster } from '../core/cluster.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import type { Counts } from '../core/verdict/run-result.ts';
+import type { Journal } from './journal.ts';
+
+export interface Progress {
+  nowNs(): number;
+  /** See `Cluster.isStarting`. */
+  isStarting?(): boolean;
+  /** See `Cluster.isSaturated`. */
+  isSaturated?(): boolean;
+  /** See `Cluster.awaitedNodes`. */
+  awaitedNodes?(): readonly string[];
+  /** The nemeses that have got make-up faults after the time limit so far. */
+  readonly extendedFor?: ReadonlySet<string>;
+  /** The client operation that the history ends with, if that is still in flight. */
+  pending?(): { readonly f: string; readonly timeNs: number } | undefined;
+  counts(): Counts;
+  activeFaults(): readonly FaultRecord[];
+}
+
+/** The load keeps `counts` and `extendedFor` up to date. */
+export function liveProgress(
+  cluster: Cluster,
+  journal: Journal,
+  counts: Counts,
+  extendedFor: ReadonlySet<string>,
+): Progress {
+  const { history } = journal;
+  return {
+    nowNs: () => cluster.time.nowNs(),
+    isStarting: () => cluster.isStarting?.() ?? false,
+    isSaturated: () => cluster.isSaturated ?? false,
+    awaitedNodes: () => cluster.awaitedNodes?.() ?? [],
+    extendedFor,
+    pending() {
+      const last = history.length - 1;
+      const isPending = last >= 0 && history.isClient(last) && history.typeAt(last) === 'invoke';
+      return isPending ? { f: history.fAt(last), timeNs: history.timeNsAt(last) } : undefined;
+    },
+    counts: () => counts,
+    activeFaults: () => journal.faults().filter((fault) => fault.untilMs === null),
+  };
+}

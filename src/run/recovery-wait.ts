@@ -1,0 +1,127 @@
+/**
+ * How long a run in progress waits for its system to recover. The wait may end early (`short-recovery.ts`),
+ * or go on for longer periods (`recovery-periods.ts`) while `recovery-extension.ts` finds that useful.
+ */
+import { type RecoveryPeriod, type Scenario, withFirstRecovery } from '../core/scenario.ts';
+import type { Reasoned } from '../core/verdict/reason.ts';
+import type { Counts } from '../core/verdict/run-result.ts';
+import { countOutcomes, isCheckable } from './analysis.ts';
+import type { TimedRecord } from './final-anomalies.ts';
+import { RecoveryExtension, type RunSoFar } from './recovery-extension.ts';
+import { RecoveryPeriods } from './recovery-periods.ts';
+import { ShortRecovery } from './short-recovery.ts';
+import { isExternal, nodeResults, type System } from './system.ts';
+import { verdictOfRun } from './verdict.ts';
+
+const NO_FINAL_READS = 'the run skipped its final reads, because it had already failed';
+
+export interface WaitOptions {
+  /** The periods to which the run may extend its recovery while it fails, the shortest first. */
+  readonly longerRecoveries?: readonly RecoveryPeriod[];
+  /** Called at each such extension, with the run so far and the checks that it has failed. */
+  onExtend?(soFar: TimedRecord & Reasoned & { readonly counts: Counts }): void;
+  /** With `longerRecoveries`: the run skips its final reads if it has a final anomaly before them. */
+  readonly endsAtFailure?: boolean | undefined;
+}
+
+export class RecoveryWait {
+  readonly periods: RecoveryPeriods;
+  readonly shortRecovery: ShortRecovery | undefined;
+  readonly #system: System;
+  readonly #options: WaitOptions;
+  readonly #extension: RecoveryExtension | undefined;
+  #hasFailedEarly: boolean | undefined;
+
+  static async create(system: System, options: WaitOptions): Promise<RecoveryWait> {
+    const { scenario, parts, catalog } = system;
+    const { longerRecoveries = [] } = options;
+    const hasRecovery =
+      scenario.recoveryS > 0 && parts.nemeses.length > 0 && !parts.workload.recoversWithoutLoad;
+    const mayExtend = hasRecovery && longerRecoveries.length > 0;
+    const extension = mayExtend
+      ? await RecoveryExtension.create(scenario, longerRecoveries, isExternal(system), catalog)
+      : undefined;
+    return new RecoveryWait(system, options, extension);
+  }
+
+  private constructor(system: System, options: WaitOptions, extension: RecoveryExtension | undefined) {
+    const { scenario, parts, cluster } = system;
+    this.#system = system;
+    this.#options = options;
+    this.#extension = extension;
+    const eventCount = parts.deployment.deterministic ? () => cluster.trace?.length ?? 0 : undefined;
+    this.shortRecovery = scenario.shortRecovery && new ShortRecovery(withFirstRecovery(scenario), eventCount);
+    this.periods = new RecoveryPeriods(scenario, (hasFinalReads) => {
+      if (extension === undefined) return undefined;
+      const decide = (): RecoveryPeriod | undefined => this.#nextPeriod(extension, hasFinalReads);
+      return cluster.time.unguarded ? cluster.time.unguarded(decide) : decide();
+    });
+  }
+
+  /** Why the run is not whole, if it has skipped its final reads. */
+  get incomplete(): string | undefined {
+    return this.#hasFailedEarly ? NO_FINAL_READS : undefined;
+  }
+
+  /** When the load ended, if the recovery period was cut short. */
+  get shortEnd(): Pick<TimedRecord, 'shortRecoveryEndNs'> {
+    const endNs = this.shortRecovery?.endedAtNs;
+    return endNs === undefined || this.periods.isExtended ? {} : { shortRecoveryEndNs: endNs };
+  }
+
+  skipsFinalReads(): boolean {
+    if (this.#extension === undefined || !this.#options.endsAtFailure) return false;
+    if (this.#hasFailedEarly === undefined) {
+      const soFar = this.#runSoFar();
+      const unread = soFar && { ...soFar, evidence: { ...soFar.evidence, incomplete: NO_FINAL_READS } };
+      this.#hasFailedEarly = unread !== undefined && this.#extension.hasFinalAnomaly(unread);
+    }
+    return this.#hasFailedEarly;
+  }
+
+  /** The scenario by which the run is checked, once it has ended. */
+  finalScenario(): Scenario {
+    const { scenario } = this.periods;
+    const { parts, signal, note } = this.#system;
+    if (this.#extension === undefined || parts.deployment.deterministic || signal?.aborted) return scenario;
+    const soFar = this.#runSoFar();
+    const recoveryS = soFar && this.#extension.coveringPeriod(soFar)?.recoveryS;
+    if (recoveryS === undefined) return scenario;
+    note(`the system was unavailable for over ${scenario.recoveryS} s, but recovered within ${recoveryS} s`);
+    return { ...scenario, recoveryS };
+  }
+
+  /** Checks the run so far, and returns the longer recovery period that it gets, if any. */
+  #nextPeriod(extension: RecoveryExtension, hasFinalReads: boolean): RecoveryPeriod | undefined {
+    const { cluster, mask } = this.#system;
+    const soFar = this.#runSoFar();
+    const decision = soFar && extension.decide(soFar, hasFinalReads);
+    if (soFar === undefined || decision === undefined) return undefined;
+    const { logs: _logs, ...unlogged } = soFar;
+    const record = { ...unlogged, results: mask.messages(decision.failed) };
+    const outcome = { ...record, ...verdictOfRun(record), counts: countOutcomes(soFar.history) };
+    const report = (): void => this.#options.onExtend?.(outcome);
+    if (cluster.time.afterEvent) cluster.time.afterEvent(report);
+    else report();
+    return decision.period;
+  }
+
+  /** Undefined if the checkers have nothing to check. */
+  #runSoFar(): RunSoFar | undefined {
+    const system = this.#system;
+    const { history, logs } = system.journal;
+    const evidence = { historyLines: history.length, logLines: logs.length, isExternal: isExternal(system) };
+    if (!isCheckable(evidence, countOutcomes(history))) return undefined;
+    const faults = system.journal.faults();
+    return {
+      scenario: this.periods.scenario,
+      history,
+      faults,
+      evidence,
+      durationMs: system.cluster.time.nowNs() / 1e6,
+      ...this.shortEnd,
+      logs,
+      results: nodeResults(system, faults),
+    };
+  }
+}
