@@ -22,6 +22,8 @@ export type Step = Partial<HttpStep & GraphqlStep & SqlStep & RedisStep & Messag
   readonly defaults?: ResponseMapping | undefined;
   /** A URL from a response. It replaces the path and the query of `request`. */
   readonly link?: string;
+  /** The step belongs to a resource whose create sends JSON:API. */
+  readonly isJsonApi?: true;
 };
 
 export interface Response {

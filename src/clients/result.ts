@@ -80,13 +80,30 @@ function follow(given: unknown, path: readonly string[], noun = 'field'): unknow
     return /^-?\d+$/.test(name)
       ? follow(value.at(Number(name)) ?? null, rest)
       : value.flatMap((each) => follow(each, path));
-  if (isObject(value) && Object.hasOwn(value, name)) return follow(value[name], rest);
-  const known = isObject(value) ? Object.keys(value) : [];
-  const near = nearest(name, known);
+  const fields = isObject(value) ? value : {};
+  // A name may have dots, as `@odata.nextLink` does, so the longest name is tried first.
+  for (let length = path.length; length > 0; length--) {
+    const whole = path.slice(0, length).join('.');
+    if (Object.hasOwn(fields, whole)) return follow(fields[whole], path.slice(length));
+  }
+  throw missingName(fields, path, noun);
+}
+
+/** Names such as `@odata.count` and `@odata.nextLink` are compared without the part that they share. */
+function missingName(
+  fields: Readonly<Record<string, unknown>>,
+  path: readonly string[],
+  noun: string,
+): Unexpected {
+  const known = Object.keys(fields);
+  const isDotted = path.length > 1 && known.some((each) => each.startsWith(`${path[0]}.`));
+  const [prefix, name] = isDotted ? [`${path[0]}.`, path.slice(1).join('.')] : ['', path[0]!];
+  const endings = known.filter((each) => each.startsWith(prefix)).map((each) => each.slice(prefix.length));
+  const near = nearest(name, endings);
   const listed = known.length === 0 ? '' : `; it has ${known.slice(0, FIELDS_SHOWN_MAX).join(', ')}`;
-  const message = `the response has no ${noun} "${name}"${near ? `; did you mean "${near}"?` : listed}`;
-  if (near && isObject(value)) throw new Unexpected(message, { hasSimilarValue: Boolean(value[near]) });
-  throw new Unexpected(message, noun === 'field' ? { missingField: name } : {});
+  const message = `the response has no ${noun} "${prefix}${name}"${near ? `; did you mean "${prefix}${near}"?` : listed}`;
+  if (near) return new Unexpected(message, { hasSimilarValue: Boolean(fields[prefix + near]) });
+  return new Unexpected(message, noun === 'field' ? { missingField: prefix + name } : {});
 }
 
 /** The only item of a list, such as the one row of a query. Null if there is none. */

@@ -290,6 +290,60 @@ describe('cookies', () => {
   });
 });
 
+describe('what strict servers require', () => {
+  it.each([
+    [['_csrf=the-secret', 'XSRF-TOKEN=the-token'], { 'x-xsrf-token': 'the-token' }],
+    [['_csrf=the-secret', 'csrf_token=the-token'], { 'x-csrf-token': 'the-token' }],
+    [['_csrf=the-token'], { 'x-csrf-token': 'the-token' }],
+  ])('the cookies %j give the CSRF headers %j', async (cookies, expected) => {
+    let sent: unknown;
+    const api = await start({ cookies: true }, (_, headers) => {
+      sent = Object.fromEntries(Object.entries(headers).filter(([name]) => name.startsWith('x-')));
+      return [200, [], { 'set-cookie': cookies }];
+    });
+    await api.read();
+    await api.add();
+    expect(sent).toEqual(expected);
+  });
+
+  it.each([
+    [{ cookies: true }, 'own'],
+    [{ add: { request: 'POST /tags', form: { n: '{value}' } } }, 'own'],
+    [{ cookies: true, headers: { Origin: 'https://app.test' } }, 'https://app.test'],
+    [{}, undefined],
+  ])('with %j, the origin of a write is %s', async (description, expected) => {
+    let sent: unknown;
+    const api = await start(description, (_, { origin, host }) => {
+      sent = origin === `http://${host}` ? 'own' : origin;
+      return [204];
+    });
+    await api.add();
+    expect(sent).toBe(expected);
+  });
+
+  it.each([
+    ['@odata.nextLink', (link) => ({ '@odata.nextLink': link })],
+    ['meta.page.next.href', (link) => ({ meta: { 'page.size': 1, 'page.next': link && { href: link } } })],
+  ])('the path %s reaches a name with a dot', async (nextLink, pointer) => {
+    const read = { request: 'GET /tags', result: 'value.all', nextLink };
+    const api = await start({ read }, (line) => {
+      const isFirst = line === 'GET /tags';
+      const page = { '@odata.count': 2, 'value.all': [isFirst ? 1 : 2] };
+      return [200, { ...page, ...pointer(isFirst ? '/tags?from=1' : undefined) }];
+    });
+    expect(await api.read()).toEqual({ type: 'ok', value: [1, 2] });
+  });
+
+  it.each([
+    ['@odata.nextLink', { type: 'ok' }],
+    ['@odata.cuont', { message: expect.stringContaining('did you mean "@odata.count"') }],
+  ])('a single page that lacks %s gives %j', async (nextLink, expected) => {
+    const read = { request: 'GET /tags', result: 'value', nextLink };
+    const api = await start({ read }, () => [200, { '@odata.count': 1, value: [1] }]);
+    expect(await api.read()).toMatchObject(expected);
+  });
+});
+
 describe('bodies', () => {
   const LIST = '[1,"é"]';
   const encoded = (coding: string) => ({ 'content-encoding': coding });

@@ -118,6 +118,17 @@ it.each([
   expect(await run('update', 1, { fields: { title: 2 } })).toMatchObject({ type, error });
 });
 
+it('every request for a resource of JSON:API accepts that type', async () => {
+  const type = 'application/vnd.api+json';
+  const { create, run, requests } = await start({
+    create: { ...NOTES.create, headers: { 'Content-Type': type } },
+  });
+  await create(1);
+  await run('read', 1);
+  await run('list');
+  expect(requests.map(({ headers }) => headers.accept)).toEqual([type, type, type]);
+});
+
 it('a 4xx after an earlier step has written is indeterminate', async () => {
   const { create, reply } = await start({ create: [NOTES.create, 'POST /publish'] });
   reply([201, { id: 1 }], [400]);

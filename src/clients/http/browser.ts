@@ -10,7 +10,9 @@ import {
   filledBody,
   filledHeaders,
   filledPath,
+  hasJsonApiBody,
   isReadOnly,
+  JSON_API,
   type Message,
   requestLine,
   type Texts,
@@ -79,8 +81,13 @@ export class Browser {
       ...filledHeaders(step, this.#description.headers, variables),
     };
     if (type !== undefined) headers['content-type'] ??= type;
-    if (this.#wantsJson(visit)) headers.accept ??= ACCEPT_JSON;
-    const reply = await this.#follow({ method: requestLine(step).method, path, headers, body }, visit, 0);
+    if (this.#wantsJson(visit))
+      headers.accept ??= step.isJsonApi || hasJsonApiBody(headers) ? JSON_API : ACCEPT_JSON;
+    const { method } = requestLine(step);
+    // Checks against CSRF compare the origin. A client with neither cookies nor forms is no browser.
+    if (!isReadOnly(method) && (jar ?? step.form) !== undefined)
+      headers.origin ??= this.transport.origin({ headers });
+    const reply = await this.#follow({ method, path, headers, body }, visit, 0);
     this.#path = reply.path;
     return reply;
   }

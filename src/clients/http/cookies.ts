@@ -15,8 +15,9 @@ const CSRF_HEADERS: Texts = {
   'CSRF-TOKEN': 'x-csrf-token',
   csrf_token: 'x-csrf-token',
   csrf_access_token: 'x-csrf-token',
-  _csrf: 'x-csrf-token',
 };
+/** Some frameworks keep the token in this cookie. In csurf it holds the secret from which tokens derive. */
+const LAST_RESORT: Texts = { _csrf: 'x-csrf-token' };
 
 interface Stored {
   readonly name: string;
@@ -53,12 +54,17 @@ export class CookieJar {
   }
 
   get csrfHeaders(): Texts {
+    const tokens = { ...this.#headersFromCookies(CSRF_HEADERS), ...this.#tokens };
+    return Object.keys(tokens).length > 0 ? tokens : this.#headersFromCookies(LAST_RESORT);
+  }
+
+  #headersFromCookies(headersByCookie: Texts): Texts {
     const { values } = this;
-    const fromCookies = Object.entries(CSRF_HEADERS).flatMap(([name, header]) => {
+    const headers = Object.entries(headersByCookie).flatMap(([name, header]) => {
       const value = values[name] ?? values[`__Host-${name}`] ?? values[`__Secure-${name}`];
       return value === undefined ? [] : [[header, value]];
     });
-    return { ...Object.fromEntries(fromCookies), ...this.#tokens };
+    return Object.fromEntries(headers);
   }
 
   store(cookies: readonly Cookie[], requestPath: string, { headers }: Response): void {

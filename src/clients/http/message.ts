@@ -29,6 +29,15 @@ export function isReadOnly(method: string): boolean {
   return method === 'GET' || method === 'HEAD';
 }
 
+/** A strict JSON:API server responds with 406 unless `Accept` names this type. */
+export const JSON_API = 'application/vnd.api+json';
+
+export function hasJsonApiBody(headers: Step['headers'] = {}): boolean {
+  return Object.entries(headers).some(
+    ([name, value]) => name.toLowerCase() === 'content-type' && String(value).startsWith(JSON_API),
+  );
+}
+
 export function requestLine({ request = '' }: Step): { readonly method: string; readonly template: string } {
   const [, method = '', template = ''] = /^(\S+)\s*(.*)$/s.exec(request.trim()) ?? [];
   return { method, template };

@@ -5,6 +5,7 @@ import type {
   ResourceDescription,
   ResourceSection,
 } from '../../target/resource-description.ts';
+import { hasJsonApiBody } from '../http/message.ts';
 import { pollingMs } from '../polling.ts';
 import type { ProtocolName, Step } from '../protocol.ts';
 import { PROTOCOLS } from '../protocols.ts';
@@ -104,8 +105,12 @@ export function operationSteps(
   const steps = [description[operation] || []]
     .flat()
     .map((step): Step => (typeof step === 'string' ? { [PROTOCOLS[protocol].shorthand!]: step } : step));
+  const isJsonApi = [description.create]
+    .flat()
+    .some((step) => typeof step === 'object' && hasJsonApiBody(step.headers));
   return steps.map((step, i) => ({
     ...step,
+    ...(isJsonApi && { isJsonApi }),
     defaults: defaultsFor(step, i === steps.length - 1)[operation],
   }));
 }
