@@ -12,6 +12,7 @@ import { isServer } from '../../target/kinds.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { entryPointOf } from '../deploys/installation.ts';
 import { DEPLOY_CAPABILITIES, SERVER_DEPLOY_CAPABILITIES } from '../deploys/stops.ts';
+import { dataDirectoryIn } from './agent/node-disk.ts';
 import { AgentClockFaults } from './agent-clock.ts';
 import { AgentDiskFaults } from './agent-disk.ts';
 import { AgentNetwork, observedCallees } from './agent-net.ts';
@@ -189,7 +190,7 @@ function specOfServer(
 ): ServerSpec {
   const own = serverNodes(spec, machines.all).find(({ id }) => id === node)!;
   return {
-    ...serverSpec(spec, own, join(directory, 'data')),
+    ...serverSpec(spec, own, dataDirectoryIn(directory, spec.needs)),
     ...(areContainers && { inherits: 'all' }),
     ...(user === undefined ? {} : { user }),
   };

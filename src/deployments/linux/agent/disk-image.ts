@@ -27,13 +27,17 @@ const MOUNT_OPTIONS = 'loop,noatime,noinit_itable,commit=300,nobarrier';
 /** The kernel gives all writes within one clock tick the same modification time. */
 const TICK_MS_MAX = 10;
 
+export function mountPointIn(directory: string): string {
+  return join(directory, 'disk');
+}
+
 export class DiskImage {
   readonly mountPoint: string;
   readonly #path: string;
   #file: FileHandle | null = null;
 
   private constructor(directory: string) {
-    this.mountPoint = join(directory, 'disk');
+    this.mountPoint = mountPointIn(directory);
     this.#path = join(directory, 'disk.img');
   }
 

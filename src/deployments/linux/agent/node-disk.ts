@@ -8,7 +8,7 @@ import type { Capability } from '../../../core/cluster.ts';
 import { assert } from '../../../core/errors.ts';
 import type { User } from '../machine.ts';
 import type { AgentSetup, DiskSlowness } from '../protocol.ts';
-import { DiskImage } from './disk-image.ts';
+import { DiskImage, mountPointIn } from './disk-image.ts';
 import { FileCorruption } from './file-corruption.ts';
 import { fillDisk, freeDisk } from './full-disk.ts';
 import { ownFiles } from './own-files.ts';
@@ -21,6 +21,11 @@ const SYNC_MS_MAX = 55_000;
 
 export function needsOwnFileSystem(needs: readonly Capability[]): boolean {
   return needs.some((need) => NEED_IMAGE.includes(need));
+}
+
+/** The data directory of the node whose agent has `directory`. The node's command needs it in advance. */
+export function dataDirectoryIn(directory: string, needs: readonly Capability[]): string {
+  return join(needsOwnFileSystem(needs) ? mountPointIn(directory) : directory, 'data');
 }
 
 interface OwnFileSystem {
@@ -37,10 +42,10 @@ export class NodeDisk {
   #isFull = false;
   #stallMs = 0;
 
-  private constructor(directory: string, own: OwnFileSystem | null, user: User | undefined) {
+  private constructor(dataDirectory: string, own: OwnFileSystem | null, user: User | undefined) {
     this.#own = own;
     this.#user = user;
-    this.dataDirectory = join(directory, 'data');
+    this.dataDirectory = dataDirectory;
     this.corruption = new FileCorruption(this.dataDirectory);
     this.#makeDirectory();
   }
@@ -51,9 +56,10 @@ export class NodeDisk {
     needs,
     user,
   }: Pick<AgentSetup, 'node' | 'directory' | 'needs' | 'user'>): Promise<NodeDisk> {
-    if (!needsOwnFileSystem(needs)) return new NodeDisk(directory, null, user);
+    const dataDirectory = dataDirectoryIn(directory, needs);
+    if (!needsOwnFileSystem(needs)) return new NodeDisk(dataDirectory, null, user);
     const image = await DiskImage.make(node, directory);
-    return new NodeDisk(image.mountPoint, { image, slow: new SlowDisk(image.mountPoint) }, user);
+    return new NodeDisk(dataDirectory, { image, slow: new SlowDisk(image.mountPoint) }, user);
   }
 
   /** A file system that the node shares with its machine never loses power, and so needs no sync. */
