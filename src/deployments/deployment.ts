@@ -132,6 +132,8 @@ export interface Deployment {
    * which includes client programs and tests. The files are guarded against every other program.
    */
   readonly isolatesUserFilesFrom?: 'nodes' | 'all';
+  /** The programs of a target file get a copy-on-write view of the user's files, if it can be mounted. */
+  readonly hasPrivateView?: boolean;
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<ServerKind>): string | undefined;
   /** The reason of `whyNotServer`, if that is a missing program or a mistake in a command. */

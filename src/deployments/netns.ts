@@ -39,6 +39,7 @@ const netns: Deployment = {
     "real processes on this machine, each in a network namespace, with the kernel's own faults: needs root",
   capabilities: ['net.partition', 'process.kill', 'process.pause', ...AGENT_CAPABILITIES],
   serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LINK_CAPABILITIES],
+  hasPrivateView: true,
   optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,

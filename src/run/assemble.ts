@@ -10,7 +10,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { settingValues } from '../core/setting.ts';
+import { type Settings, scenarioSettings, settingValues } from '../core/setting.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
@@ -27,6 +27,7 @@ import { canInject } from './scheduled-faults.ts';
 export interface Parts {
   readonly target: Found<LoadedTarget>;
   readonly bug: Found<Bug> | null;
+  readonly settings: Settings;
   readonly workload: Workload;
   readonly workloadOptions: WorkloadOptions;
   readonly nemeses: readonly Nemesis[];
@@ -83,6 +84,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   return {
     target,
     bug: scenario.bug === null ? null : await catalog.findBug(target, scenario.bug),
+    settings: scenarioSettings(target.plugin.settings, scenario.settings),
     workload,
     workloadOptions,
     nemeses,

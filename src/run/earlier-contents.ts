@@ -20,6 +20,12 @@ interface Content {
   readonly mode: number;
 }
 
+export interface FileGroup {
+  readonly files: readonly string[];
+  /** A factor for the size of a file, which sets its place in the order. Default: 1. */
+  weightOf?(file: string): number;
+}
+
 export class EarlierContents {
   readonly #directory: string;
   /** The content of each file that is still to be saved, or the reason why it is missing. */
@@ -31,10 +37,10 @@ export class EarlierContents {
   /** The sentences that nobody has taken yet. */
   #news: { saved: string[]; failed: string[]; list: string[] } = { saved: [], failed: [], list: [] };
 
-  /** Each group of files has the size limit to itself. */
-  constructor(directory: string, groups: readonly (readonly string[])[]) {
+  /** Each group has the size limit to itself. A file that did not fit may be in a later group again. */
+  constructor(directory: string, groups: readonly FileGroup[]) {
     this.#directory = directory;
-    for (const files of groups) this.#read(files);
+    for (const group of groups) this.#read(group);
   }
 
   /** Undefined until a file has changed. Null once a changed file lacks its copy. */
@@ -47,17 +53,18 @@ export class EarlierContents {
   }
 
   /** Reads the smallest files first, so that one archive or binary cannot displace all the others. */
-  #read(files: readonly string[]): void {
-    const sized = files.map((file) => {
+  #read({ files, weightOf = () => 1 }: FileGroup): void {
+    const unread = files.filter((file) => typeof this.#contents.get(file) !== 'object');
+    const sized = unread.map((file) => {
       const { size = 0, mode = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
-      return { file, size, mode };
+      return { file, size, mode, cost: size * weightOf(file) };
     });
-    const tooLarge = `faultline retains only the smallest files, up to ${TOTAL_MIB_MAX} MiB in all`;
+    const tooLarge = `faultline retains only the smallest files, up to ${TOTAL_MIB_MAX} MiB of each kind`;
     let totalBytes = 0;
-    for (const { file, size, mode } of sized.sort((a, b) => a.size - b.size)) {
-      totalBytes += size;
+    for (const { file, size, mode } of sized.sort((a, b) => a.cost - b.cost)) {
+      const fits = totalBytes + size <= TOTAL_MIB_MAX * MIB;
+      if (fits) totalBytes += size;
       try {
-        const fits = totalBytes <= TOTAL_MIB_MAX * MIB;
         this.#contents.set(file, fits ? { bytes: readFileSync(file), mode } : tooLarge);
       } catch (error) {
         this.#contents.set(file, messageOf(error));

@@ -3,8 +3,8 @@
  * appends to a new one. Watching only the user's own files would miss every write to such a store.
  */
 import path from 'node:path';
-import { fileVersion, type Listing, namesIn } from './file-listing.ts';
-import { contains, type UserFiles } from './user-files.ts';
+import { fileVersion, type Listing, namesIn } from '../deployments/user-files/file-listing.ts';
+import { contains, type UserFiles } from '../deployments/user-files/user-files.ts';
 
 /**
  * Call after the start. Returns the new files of each directory in which the start has deleted one data file

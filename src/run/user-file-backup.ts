@@ -4,18 +4,16 @@
  * changes. A database may consist of many files, and a part of them is no database, so later runs add to the
  * same copies.
  */
-import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
+import type { Listing, Tier } from '../deployments/user-files/file-listing.ts';
+import { shownPaths, UserFiles, unwatchedLines, WAL_SUFFIX } from '../deployments/user-files/user-files.ts';
 import type { Parts } from './assemble.ts';
 import { EarlierContents } from './earlier-contents.ts';
-import type { Listing } from './file-listing.ts';
-import { UserFiles, WAL_SUFFIX } from './user-files.ts';
 
-const NAMED_MAX = 5;
 const IF_HARMLESS = 'Keep test data in {data}, and list each file that holds no real data under "mayChange".';
 
-/** A command has one catalog. The backups are by the file of the target. */
+/** A command has one catalog. The backups are by the file of the target, and the paths that it names. */
 const backups = new WeakMap<Catalog, Map<string, UserFileBackup>>();
 
 /** The copies are named last, because a server may write its files late, or only when it stops. */
@@ -39,28 +37,44 @@ export class UserFileBackup {
   readonly #earlier: EarlierContents;
   readonly #changed = new Set<string>();
   readonly #noted = new Set<string>();
+  /** The lines about unwatched files, until the user has seen them. */
+  #unwatched: readonly string[];
+  #onNote: (text: string) => void = () => {};
 
   /** Call before the nodes start. Undefined unless a target file runs on the user's own files. */
-  static of(parts: Parts, catalog: Catalog): UserFileBackup | undefined {
-    const files = UserFiles.of(parts);
+  static of({ target, settings, workload, deployment }: Parts, catalog: Catalog): UserFileBackup | undefined {
+    const isolated = deployment.isolatesUserFilesFrom;
+    const hasClientProgram = typeof target.plugin.clients[workload.name] === 'object';
+    if (isolated === 'all' || (isolated === 'nodes' && !hasClientProgram)) return undefined;
+    const files = UserFiles.of({ target: target.plugin, targetPath: target.file, settings });
     if (files === undefined) return undefined;
+    const hasView = deployment.hasPrivateView === true;
+    const key = JSON.stringify([target.file, files.mentioned, hasView]);
     const byTarget = backups.get(catalog) ?? new Map<string, UserFileBackup>();
-    const backup = byTarget.get(parts.target.file) ?? new UserFileBackup(files);
-    backups.set(catalog, byTarget.set(parts.target.file, backup));
+    const backup = byTarget.get(key) ?? new UserFileBackup(files, hasView);
+    backups.set(catalog, byTarget.set(key, backup));
     return backup;
   }
 
-  constructor(files: UserFiles) {
+  /** With a private view, the backup is only a fall-back, and the view says what that does not watch. */
+  constructor(files: UserFiles, hasView = false) {
     this.files = files;
     const listing = files.list();
     const known = listing.files.filter((file) => files.matters(file));
-    const data = known.filter((file) => !files.isLogOrCache(file));
+    const isLogOrCache = (file: string): boolean => files.isLogOrCache(file);
+    const dataOf = (tier: Tier): string[] =>
+      known.filter((file) => listing.standingOf(file)!.tier === tier && !isLogOrCache(file));
     this.#listing = listing;
     this.#known = new Set(known);
+    this.#unwatched = hasView ? [] : unwatchedLines(listing);
     this.#earlier = new EarlierContents(files.base, [
-      data.filter((file) => !listing.isHidden(file)),
-      data.filter((file) => listing.isHidden(file)),
-      known.filter((file) => files.isLogOrCache(file)),
+      { files: dataOf('named') },
+      { files: dataOf('visible') },
+      // 300 small files in an unmarked `build/` may have displaced a larger database that stands alone.
+      { files: dataOf('visible'), weightOf: (file) => listing.standingOf(file)!.crowding },
+      { files: dataOf('hidden') },
+      { files: known.filter(isLogOrCache) },
+      { files: dataOf('built') },
     ]);
   }
 
@@ -78,37 +92,52 @@ export class UserFileBackup {
     // A database is complete only with the write-ahead log of the same moment.
     for (const database of changed.map((file) => file.replace(WAL_SUFFIX, '')))
       for (const file of [database, `${database}-wal`]) if (this.#known.has(file)) this.#changed.add(file);
-    if ([...this.#changed].every((file) => this.files.isLogOrCache(file))) return;
+    if ([...this.#changed].every((file) => this.files.isLogOrCache(file) || this.#listing.isToolCache(file)))
+      return;
     this.#earlier.save([...this.#changed], this.#listing.newFilesIn(this.files.list()));
+  }
+
+  /** Names the changed files and their new copies now, because the user may kill the command later. */
+  announce(changed: readonly string[]): void {
+    const lines = this.#noteOf(changed, this.#earlier.takeSentences());
+    if (lines.length > 0) this.#onNote(lines.join('\n'));
   }
 
   /** Makes a run, saves the files that it has changed, and names each of them once in a command. */
   async during<T>(run: () => Promise<T>, onNote: (text: string) => void): Promise<T> {
+    this.#onNote = onNote;
+    for (const line of this.#unwatched) onNote(line);
+    this.#unwatched = [];
     const before = this.files.list();
-    const [outcome] = await Promise.allSettled([run()]);
-    const changed = [...before.changedFiles(), ...before.newFilesIn(this.files.list())];
-    this.save(changed);
-    const copies = this.#earlier.takeSentences();
-    const hasFailed = outcome.status === 'rejected';
-    if (hasFailed && outcome.reason instanceof UserFileChanged) throw outcome.reason.with(copies);
+    const saveChanges = (): string[] => {
+      const after = this.files.list();
+      const changed = [...before.changedFiles(), ...before.newFilesIn(after)];
+      this.save(changed);
+      return changed.filter((file) => !before.isToolCache(file) && !after.isToolCache(file));
+    };
+    const announceData = (changed: readonly string[]): void =>
+      this.announce(changed.filter((file) => this.files.matters(file)));
+    // A second Ctrl-C ends the process at once, and the earlier contents are only in its memory.
+    const onExit = (): void => announceData(saveChanges());
+    process.once('exit', onExit);
+    const [outcome] = await Promise.allSettled([run()]).finally(() => process.off('exit', onExit));
+    const changed = saveChanges();
+    if (outcome.status === 'fulfilled') {
+      announceData(changed);
+      return outcome.value;
+    }
+    if (outcome.reason instanceof UserFileChanged) throw outcome.reason.with(this.#earlier.takeSentences());
     // A file that may change can still explain an error, such as old data.
-    const lines = this.#noteOf(
-      hasFailed ? changed : changed.filter((file) => this.files.matters(file)),
-      copies,
-    );
-    if (lines.length > 0) onNote(lines.join('\n'));
-    if (hasFailed) throw outcome.reason;
-    return outcome.value;
+    this.announce(changed);
+    throw outcome.reason;
   }
 
   #noteOf(changed: readonly string[], copies: readonly string[]): readonly string[] {
     const files = changed.filter((file) => !this.#noted.has(file));
     if (files.length === 0) return copies;
     for (const file of files) this.#noted.add(file);
-    const names = files.slice(0, NAMED_MAX).map((file) => path.relative('', file));
-    const more = files.length > NAMED_MAX ? ` and ${files.length - NAMED_MAX} more` : '';
     return [
-      `${names.join(', ')}${more} changed during the run; {dir} is your directory, not a copy`,
+      `${shownPaths(files)} changed during the run; {dir} is your directory, not a copy`,
       ...(files.some((file) => this.files.matters(file)) ? [IF_HARMLESS] : []),
       ...copies,
     ];

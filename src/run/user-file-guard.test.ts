@@ -2,9 +2,9 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { UserFiles } from '../deployments/user-files/user-files.ts';
 import { UserFileBackup } from './user-file-backup.ts';
 import { UserFileGuard } from './user-file-guard.ts';
-import { UserFiles } from './user-files.ts';
 
 let directory: string;
 const at = (name: string): string => path.join(directory, name);
@@ -59,7 +59,7 @@ function toldAfterCheck({ start = () => {}, request, end = () => {} }, backup = 
 }
 
 const copiesIn = (text: string): string[] =>
-  [...text.matchAll(/saved as (\S+)/g)].map(([, copy]) => fs.readFileSync(copy!, 'utf8'));
+  [...text.matchAll(/saved as (.+)/g)].map(([, copy]) => fs.readFileSync(copy!, 'utf8'));
 
 describe('a run without a check', () => {
   it('saves a deleted file, and a database together with its write-ahead log', async () => {
@@ -196,9 +196,15 @@ it('names a file under mayChange beside an error, without the advice to list it 
   expect(await told(fail, backupOf({ mayChange: ['db'] }))).toMatch(/^\S*db changed[^\n]*\nSTOP old data$/);
 });
 
-it('saves hidden files without a stop, and ignores the declared directories of tools', async () => {
-  const data = ['.db', '.data/db.json', 'app/.state/deep/db'];
+it('says nothing if only the hidden directories of tools have changed', async () => {
   const ofTools = ['.a/CACHEDIR.TAG', '.a/v/x', '.b/pyvenv.cfg', '.c/HEAD', '.c/objects/x', '.c/refs/x'];
+  write(ofTools, 'tool');
+  expect(await toldAfterCheck({ request: () => write([...ofTools, '.a/new'], '') })).toBe('');
+});
+
+it("saves hidden files without a stop, and ignores git's files", async () => {
+  const data = ['.db', '.data/db.json', 'app/.state/deep/db'];
+  const ofTools = ['.c/HEAD', '.c/objects/x', '.c/refs/x'];
   write(data, 'mine');
   write(ofTools, 'tool');
   const text = await toldAfterCheck({ request: () => write([...data, ...ofTools], '') });
@@ -219,5 +225,90 @@ it('sees deletions although a hidden directory exceeds the limit of the scan', a
   const request = () => {
     for (const name of ['.db', 'app/data/db']) fs.rmSync(at(name));
   };
-  expect(await toldAfterCheck({ request })).toMatch(/^STOP.*data\/db was deleted.*\.db is saved/s);
+  expect(await toldAfterCheck({ request })).toMatch(
+    /^faultline does not watch all of your files in \S*\.big,.*\nSTOP.*data\/db was deleted.*\.db is saved/s,
+  );
+});
+
+it('names the copy of a hidden file before the run goes on', async () => {
+  write(['.db'], 'mine');
+  const backup = backupOf();
+  const notes: string[] = [];
+  const run = async () => {
+    const guard = new UserFileGuard(backup);
+    guard.begin();
+    write(['.db'], '');
+    guard.check('client');
+    return notes.join('\n');
+  };
+  const early = await backup.during(run, (text) => notes.push(text));
+  expect([copiesIn(early), notes.length]).toEqual([['mine'], 1]);
+});
+
+it('saves and names a copy if the process exits during the run', async () => {
+  const others = process.listeners('exit');
+  const text = await told(() => {
+    write(['a.json'], '');
+    process.listeners('exit').find((each) => !others.includes(each))!(130);
+    expect(fs.readdirSync(tmpdir())).toHaveLength(1);
+  });
+  expect([text.includes('STOP'), copiesIn(text)]).toEqual([false, ['old a.json']]);
+  expect(process.listeners('exit')).toEqual(others);
+});
+
+describe('a project with more than the guard can hold', () => {
+  /** Makes `count` names for one sparse file. */
+  function crowd(name: (i: number) => string, count: number, size = 0): void {
+    write([name(0)], '');
+    fs.truncateSync(at(name(0)), size);
+    for (let i = 1; i < count; i++) {
+      fs.mkdirSync(path.dirname(at(name(i))), { recursive: true });
+      fs.linkSync(at(name(0)), at(name(i)));
+    }
+  }
+  const change = (name: string, run = '') =>
+    toldAfterCheck({ request: () => write([name], '') }, backupOf({ run }));
+  const LARGE = 'x'.repeat(2 ** 20);
+
+  it.each([['target/CACHEDIR.TAG'], ['target/unmarked']])('copies a database before %s', async (marker) => {
+    write([marker], '');
+    crowd((i) => `target/deps/${i}`, 300, 250_000);
+    write(['store'], LARGE);
+    expect(copiesIn(await change('store'))[0]).toHaveLength(LARGE.length);
+  });
+
+  it.each([
+    ['env/pyvenv.cfg', /^STOP/],
+    ['env/unmarked', /^faultline does not watch all of your files in \S*env\/lib\/.*\nSTOP/],
+  ])('finds a deep database beside %s', async (marker, start) => {
+    write([marker, 'a/b/c/d/e/store'], 'mine');
+    crowd((i) => `env/lib/p${i % 50}/${i}.py`, 2100);
+    const text = await change('a/b/c/d/e/store');
+    expect([text, copiesIn(text)]).toEqual([expect.stringMatching(start), ['mine']]);
+  });
+
+  it.each(['server {dir}/out/z', '{"db":"out/z"}', 'DB=sqlite:out/z?mode=rw'])(
+    'watches and copies the file of %s first',
+    async (run) => {
+      crowd((i) => `out/${i}`, 2100, 40_000);
+      write(['out/z'], LARGE);
+      expect(copiesIn(await change('out/z', run))[0]).toHaveLength(LARGE.length);
+    },
+  );
+
+  it('still stops for a database among build output', async () => {
+    write(['target/CACHEDIR.TAG', 'target/app.db'], 'mine');
+    const text = await change('target/app.db');
+    expect([text.startsWith('STOP'), copiesIn(text)]).toEqual([true, ['mine']]);
+  });
+});
+
+it('watches what a symbolic link leads to, and a path with a space', async () => {
+  write(['../shared/db', '../my data/db'], 'mine');
+  fs.symlinkSync('../shared', at('link'));
+  const backup = backupOf({ run: '["server","{dir}/../my data"]' });
+  expect(copiesIn(await told(() => write(['link/db', '../my data/db'], ''), backup))).toEqual([
+    'mine',
+    'mine',
+  ]);
 });

@@ -7,12 +7,12 @@
  */
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
+import { fileVersion, type Listing } from '../deployments/user-files/file-listing.ts';
+import { identityOf, WAL_SUFFIX } from '../deployments/user-files/user-files.ts';
 import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
-import { fileVersion, type Listing } from './file-listing.ts';
 import { successorFiles } from './opened-stores.ts';
 import { UserFileBackup, UserFileChanged } from './user-file-backup.ts';
-import { identityOf, WAL_SUFFIX } from './user-files.ts';
 
 /** What each stage may have left in a file. */
 const LEFT_BEHIND = {
@@ -53,7 +53,8 @@ export class UserFileGuard {
     this.#backup = backup;
     this.#listing = files.list();
     for (const file of this.#listing.files)
-      if (files.matters(file) && !files.isLogOrCache(file)) this.#guarded.set(file, identityOf(file));
+      if (files.matters(file) && !files.isLogOrCache(file) && !this.#listing.isToolCache(file))
+        this.#guarded.set(file, identityOf(file));
   }
 
   /** Call before the first request, because a server may save a write by replacing its file. */
@@ -80,7 +81,7 @@ export class UserFileGuard {
     const sinceStart = this.#listing.changedFiles();
     this.#backup.save([...changed, ...sinceStart]);
     const file = changed.find((each) => !isHarmless(each));
-    if (file === undefined) return;
+    if (file === undefined) return void this.#backup.announce(changed);
     this.#stop = new UserFileChanged(this.#stopLines(file, sinceStart, stage));
     throw this.#stop;
   }

@@ -135,6 +135,10 @@ export class AgentBackend implements NodeBackend {
     return this.#machines.programHosts;
   }
 
+  get fileView(): NodeBackend['fileView'] {
+    return this.#machines.fileView;
+  }
+
   callees(): Promise<Map<NodeId, NodeId[]>> {
     return observedCallees([...this.nodes.values()]);
   }

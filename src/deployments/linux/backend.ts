@@ -16,6 +16,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { ExistingTests } from '../server/existing-tests.ts';
+import type { PrivateView } from '../user-files/private-view.ts';
 import type { InterceptedLinks } from './links/intercepted-links.ts';
 
 /** One node across restarts, wherever its process runs. */
@@ -102,6 +103,8 @@ export interface NodeBackend {
   readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
   /** Set if clients connect to this host of a load balancer, so that the serving node is unknown. */
   readonly balancerHost?: string | undefined;
+  /** Set if the nodes have a private view of the user's files. Client programs and tests then share it. */
+  readonly fileView?: PrivateView | undefined;
   /** Set if the load is the existing tests of a Compose project. */
   readonly tests?: ExistingTests | undefined;
   /** The total time for which the backend itself has delayed the starts of nodes. No timeout counts it. */

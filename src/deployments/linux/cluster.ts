@@ -149,6 +149,7 @@ export class RealCluster implements Cluster {
 
   async ready(beforeSetUp?: () => void, afterTests?: () => void): Promise<void> {
     await this.#unlessInterrupted(() => this.#started);
+    this.#backend.fileView?.onNodesStarted();
     beforeSetUp?.();
     await this.#unlessInterrupted(() => this.#servers?.setUp(afterTests));
     if (syncsFirstStart(this.#clientHost.spec))
@@ -294,8 +295,7 @@ export class RealCluster implements Cluster {
     await Promise.all([...this.#clients].map((client) => client.close()));
     await recorded;
     await Promise.all([...this.#backend.nodes.values()].map((each) => each.retire()));
-    await this.#backend.close();
-    this.#state.removeDirectory();
+    await this.#backend.close().finally(() => this.#state.removeDirectory());
   }
 }
 
@@ -321,6 +321,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
   const { target, workload } = spec;
   if (!isServer(target)) return null;
   assert(backend.servers !== undefined, 'this backend cannot run external servers');
+  const directory = dirname(spec.targetPath);
   const access = new ServerAccess({
     target,
     workload,
@@ -328,7 +329,8 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     programHosts: backend.programHosts,
     balancerHost: backend.balancerHost,
     tests: backend.tests,
-    executeTests: realTestExecutor(dirname(spec.targetPath)),
+    executeTests: realTestExecutor(directory, backend.fileView?.wrapper(directory)),
+    clientWrapper: backend.fileView?.wrapper(),
     concurrency: spec.concurrency,
     keyCount: spec.keyCount,
     resources: spec.resources,

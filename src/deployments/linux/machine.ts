@@ -1,7 +1,9 @@
 /** The machine of one node, as a deployment provides it: anything on which an agent can be started. */
+
 import type { Readable, Writable } from 'node:stream';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
+import type { PrivateView } from '../user-files/private-view.ts';
 
 /** The standard streams of a running agent. */
 export interface AgentStreams {
@@ -42,6 +44,8 @@ export interface Machine {
 
 /** The machines of one run. */
 export interface Machines {
+  /** See `NodeBackend.fileView`. */
+  readonly fileView?: PrivateView | undefined;
   readonly all: readonly Machine[];
   /** Where client programs reach the nodes, if not at the nodes' own addresses. */
   readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;

@@ -14,12 +14,15 @@ import { AGENT_PATH } from '../linux/paths.ts';
 import { refOf } from '../linux/proc.ts';
 import { registerDaemons } from '../linux/server/nodes.ts';
 import { freeSubnet } from '../linux/subnet.ts';
+import { PrivateView } from '../user-files/private-view.ts';
+import { UserFiles } from '../user-files/user-files.ts';
 
 const CONTROL = 1;
 const FIRST_NODE = 11;
 
 export class NetnsMachines implements Machines {
   readonly all: readonly NetnsMachine[];
+  fileView: PrivateView | undefined;
   readonly #cleanup: CleanupRegistry;
   readonly #namespaces: string[] = [];
 
@@ -27,7 +30,7 @@ export class NetnsMachines implements Machines {
     this.#cleanup = cleanup;
     this.all = spec.nodes.map(
       (node, i) =>
-        new NetnsMachine(cleanup, {
+        new NetnsMachine(cleanup, () => this.fileView?.wrapper() ?? [], {
           node,
           host: `${subnet}.${FIRST_NODE + i}`,
           directory: join(spec.runDir, 'data', node),
@@ -43,6 +46,8 @@ export class NetnsMachines implements Machines {
     registerDaemons(spec, machines.#cleanup);
     try {
       await machines.#connect(name, subnet);
+      // The view's mount namespace must have the mounts of the network namespaces.
+      machines.fileView = await PrivateView.open(UserFiles.of(spec), spec);
       return machines;
     } catch (error) {
       await machines.remove();
@@ -81,6 +86,7 @@ export class NetnsMachines implements Machines {
   async remove(): Promise<void> {
     for (const name of this.#namespaces.splice(0).reverse()) await ip('netns', 'del', name);
     await this.#cleanup.close();
+    await this.fileView?.close();
   }
 }
 
@@ -97,8 +103,14 @@ class NetnsMachine implements Machine {
   readonly directory: string;
   readonly namespace: string;
   readonly #cleanup: CleanupRegistry;
+  readonly #wrapper: () => readonly string[];
 
-  constructor(cleanup: CleanupRegistry, { node, host, directory, namespace }: NodeNamespace) {
+  constructor(
+    cleanup: CleanupRegistry,
+    wrapper: () => readonly string[],
+    { node, host, directory, namespace }: NodeNamespace,
+  ) {
+    this.#wrapper = wrapper;
     this.#cleanup = cleanup;
     this.node = node;
     this.host = host;
@@ -107,9 +119,17 @@ class NetnsMachine implements Machine {
   }
 
   async startAgent(): Promise<AgentStreams> {
-    const argv = ['netns', 'exec', this.namespace, process.execPath, AGENT_PATH];
+    const [program, ...args] = [
+      ...this.#wrapper(),
+      'ip',
+      'netns',
+      'exec',
+      this.namespace,
+      process.execPath,
+      AGENT_PATH,
+    ];
     // Its own process group: Ctrl-C must reach only the control process, which stops the agents.
-    const child = spawn('ip', argv, { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = spawn(program, args, { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
     const ended = new Promise<string>((resolve) => {
       child.once('error', (error) => resolve(error.message));
       child.once('close', (code, signal) => resolve(signal ?? `exit code ${code}`));

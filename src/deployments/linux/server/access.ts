@@ -47,6 +47,8 @@ export interface ServerAccessOptions extends SessionOptions {
   readonly balancerHost?: string | undefined;
   /** Default: client programs are real processes. */
   readonly launchClient?: ClientLauncher | undefined;
+  /** The prefix of the command of a real client program. */
+  readonly clientWrapper?: readonly string[] | undefined;
   /** Runs the `tests` of a target file. */
   readonly executeTests?: Execute | undefined;
   /** The `tests` of a Compose project, which run in one of its containers. */
@@ -90,6 +92,7 @@ export class ServerAccess {
     });
     const programs = {
       launch: options.launchClient,
+      wrapper: options.clientWrapper,
       nodes: this.#clientNodes.map((node) => ({ ...reached(node), nodes: node.nodes.map(reached) })),
       onLog: (id: NodeId, text: string) => onLog(`client-of-${id}`, text),
     };

@@ -14,6 +14,8 @@ export interface ClientProgramsOptions {
   readonly command: CommandLine;
   /** Default: the command runs as a real process. */
   readonly launch?: ClientLauncher | undefined;
+  /** The prefix of the command of a real process. */
+  readonly wrapper?: readonly string[] | undefined;
   readonly nodes: readonly ServerNode[];
   readonly onLog: (node: NodeId, text: string) => void;
 }
@@ -69,7 +71,8 @@ export class ClientPrograms {
   }
 
   #start(id: NodeId): LineClient {
-    const { command, launch = realClientLauncher(command), nodes, onLog } = this.#options;
+    const { command, wrapper = [], nodes, onLog } = this.#options;
+    const { launch = realClientLauncher([...wrapper, ...command]) } = this.#options;
     const node = nodes.find((each) => each.id === id);
     assert(node !== undefined, `there is no node ${id}`);
     const onReply = (): void => {

@@ -3,12 +3,12 @@ import type { Execute } from '../../server/existing-tests.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
 
-export function realTestExecutor(cwd: string): Execute {
+export function realTestExecutor(cwd: string, wrapper: readonly string[] = []): Execute {
   return async (argv, stop, onLine) => {
     // With the shell's DATABASE_URL, the fixtures of the tests would reach real data.
     const env = inheritedEnvironment({ inherits: 'needed-to-run' });
     const { child, ended } = spawnLogged(
-      argv,
+      [...wrapper, ...argv],
       { cwd, env, detached: true },
       { onStdout: onLine, onStderr: onLine },
     );

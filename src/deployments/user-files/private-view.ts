@@ -1,0 +1,152 @@
+/**
+ * A copy-on-write view of the user's files. All programs of one cluster share it, so they see each other's
+ * writes, also after a restart. The next cluster starts from the real files again.
+ */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { FaultlineError, messageOf } from '../../core/errors.ts';
+import { oncePerSeries } from '../../core/run-series.ts';
+import { missingPrograms } from '../../runtimes/host-programs.ts';
+import type { ClusterSpec } from '../deployment.ts';
+import { isBuildOutput, isSkipped, namesIn, statsOf } from './file-listing.ts';
+import { type Mount, OverlayNamespace } from './overlay-namespace.ts';
+import { contains, realPath, shownPaths, type UserFiles, unwatchedLines } from './user-files.ts';
+import { writeBack } from './write-back.ts';
+
+/** An SQLite database is complete only with these files. */
+const DATABASE_SUFFIXES = ['', '-wal', '-shm', '-journal'] as const;
+
+export type ViewSpec = Pick<ClusterSpec, 'runDir' | 'series' | 'onNote' | 'onWarning'>;
+
+export class PrivateView {
+  readonly #files: UserFiles;
+  readonly #spec: ViewSpec;
+  readonly #namespace: OverlayNamespace;
+  readonly #sinceMs = Date.now();
+  #startedMs = Infinity;
+
+  private constructor(files: UserFiles, spec: ViewSpec, namespace: OverlayNamespace) {
+    this.#files = files;
+    this.#spec = spec;
+    this.#namespace = namespace;
+  }
+
+  /** Undefined if the run needs no view, or cannot have one. The guard of the files then protects them. */
+  static async open(files: UserFiles | undefined, spec: ViewSpec): Promise<PrivateView | undefined> {
+    if (files === undefined) return undefined;
+    try {
+      const mounts = mountsFor(files, realPath(spec.runDir));
+      if (mounts.length === 0) return undefined;
+      const missing = missingPrograms(['unshare', 'nsenter', 'mount']);
+      if (missing.length > 0) throw new Error(`${missing.join(' and ')} of util-linux must be installed`);
+      return new PrivateView(files, spec, await OverlayNamespace.make(mounts, spec.runDir));
+    } catch (error) {
+      const line = `the nodes can write to your files, because a private view cannot be mounted: ${messageOf(error)}`;
+      await oncePerSeries(spec.series, ['no view', files.directory], async () =>
+        spec.onWarning?.([line, ...unwatchedLines(files.list())].join('\n')),
+      );
+      return undefined;
+    }
+  }
+
+  /** The prefix of a command that runs in the view. */
+  wrapper(cwd: string = process.cwd()): string[] {
+    return this.#namespace.wrapper(cwd);
+  }
+
+  /** What the nodes write before they have started, such as a build, is not taken for their data. */
+  onNodesStarted(): void {
+    this.#startedMs = Date.now();
+  }
+
+  /** Call when the programs have exited. */
+  async close(): Promise<void> {
+    try {
+      this.#writeAllowedFiles();
+      await this.#noteDiscardedFiles();
+    } finally {
+      this.#namespace.close();
+    }
+  }
+
+  /** A mount of the real path would keep a program from creating, renaming or deleting it. */
+  #writeAllowedFiles(): void {
+    const { root, changes } = this.#namespace;
+    const paths = this.#files.allowed
+      .flatMap((each) => DATABASE_SUFFIXES.map((suffix) => realPath(each) + suffix))
+      .filter((each) => changes.some(({ directory }) => contains(directory, each)));
+    try {
+      writeBack({ root, sinceMs: this.#sinceMs }, paths);
+    } catch (error) {
+      throw new FaultlineError('cannot-write', `cannot write the files of "mayChange": ${messageOf(error)}`);
+    }
+  }
+
+  async #noteDiscardedFiles(): Promise<void> {
+    const { onNote, series } = this.#spec;
+    const files = this.#files;
+    if (onNote === undefined) return;
+    const [real, allowed] = [realPath(files.directory), files.allowed.map(realPath)];
+    const written = this.#namespace.changes
+      .flatMap(({ directory, upper }) => this.#writtenFiles(directory, upper))
+      .filter((file) => !allowed.some((each) => contains(each, file.replace(/-journal$/, ''))))
+      .map((file) => (contains(real, file) ? path.join(files.directory, path.relative(real, file)) : file))
+      .filter((file) => files.matters(file) && !files.isLogOrCache(file));
+    if (written.length === 0) return;
+    const lines = [
+      `the run wrote to a private copy of ${shownPaths(written)}; your own files are unchanged`,
+      'Disk faults and wipes reach only {data}, so keep the data of a server there. To keep an output, list it under "mayChange".',
+    ];
+    await oncePerSeries(series, ['discarded files', real], async () => onNote(lines.join('\n')));
+  }
+
+  #writtenFiles(directory: string, upper: string): string[] {
+    if (isBuildOutput(namesIn(this.#namespace.root + directory))) return [];
+    return namesIn(upper).flatMap((name) => {
+      const [file, changed] = [path.join(directory, name), `${upper}/${name}`];
+      const stats = isSkipped(name) ? undefined : statsOf(changed);
+      if (stats?.isDirectory()) return this.#writtenFiles(file, changed);
+      return stats?.isFile() && stats.ctimeMs >= this.#startedMs ? [file] : [];
+    });
+  }
+}
+
+/** Empty if every file may change. */
+function mountsFor(files: UserFiles, runDir: string): Mount[] {
+  const allowed = files.allowed.map(realPath);
+  const isWritten = (each: string): boolean => [runDir, ...allowed].some((outer) => contains(outer, each));
+  // An archive is unpacked into the run's directory.
+  const roots = files.roots.filter((root) => root !== files.directory || !statsOf(realPath(root))?.isFile());
+  const directories = roots
+    .map(realPath)
+    .filter((root) => !isWritten(root))
+    .map(nearestDirectory);
+  if (directories.includes('/')) throw new Error('the target names a path in the root directory');
+  const outermost = directories.filter((each) => !directories.some((o) => o !== each && contains(o, each)));
+  const isCovered = (each: string): boolean => outermost.some((outer) => contains(outer, each));
+  const kinds = new Map<string, Mount['kind']>(outermost.map((each) => [each, 'overlay']));
+  for (const each of mountPoints().filter(isCovered)) {
+    const stats = statsOf(each);
+    if (stats !== undefined) kinds.set(each, stats.isDirectory() && !isWritten(each) ? 'overlay' : 'real');
+  }
+  // The file of a socket in an overlay does not lead to the server that listens on the real one.
+  for (const each of [runDir, ...listeningSockets()].filter(isCovered)) kinds.set(each, 'real');
+  return [...kinds].map(([path, kind]) => ({ kind, path }));
+}
+
+/** A server creates, renames and deletes files beside its database, so the whole directory is covered. */
+function nearestDirectory(file: string): string {
+  return statsOf(file)?.isDirectory() ? file : nearestDirectory(path.dirname(file));
+}
+
+function mountPoints(): string[] {
+  const unescaped = (text: string): string =>
+    text.replace(/\\([0-7]{3})/g, (_, octal) => String.fromCharCode(Number.parseInt(octal, 8)));
+  const lines = readFileSync('/proc/self/mountinfo', 'utf8').trim().split('\n');
+  return lines.map((line) => unescaped(line.split(' ')[4]!));
+}
+
+function listeningSockets(): string[] {
+  const paths = readFileSync('/proc/net/unix', 'utf8').matchAll(/^\S+:(?: +\w+){6} (\/.*)$/gm);
+  return [...paths].map(([, file]) => realPath(file!)).filter((file) => statsOf(file)?.isSocket());
+}
