@@ -135,6 +135,7 @@ function anomalyOf({ kind, message, details, location, line }: Reported<Assertio
     ...(line.node === CLIENT_LOG && { origin: 'client' }),
     ops: [],
     key: message,
+    assertion: message,
     atNs: line.timeNs,
     detail: { node: line.node, atMs: line.timeNs / 1e6 },
   };

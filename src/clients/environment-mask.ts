@@ -99,7 +99,7 @@ export class EnvironmentMask {
 
   /**
    * Masks the sentences in plain data. A single word is a name, on which other code depends, unless it has a
-   * Secret or is the `output` of a test command.
+   * Secret or is the `output` of a test command or part of a `crash`.
    */
   messages<T>(data: T, isOutput = false): T {
     if (this.#forms.length === 0) return data;
@@ -111,7 +111,10 @@ export class EnvironmentMask {
     if (Array.isArray(data)) return data.map((each) => this.messages(each, isOutput)) as T;
     if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
     return Object.fromEntries(
-      Object.entries(data).map(([name, each]) => [name, this.messages(each, name === 'output')]),
+      Object.entries(data).map(([name, each]) => [
+        name,
+        this.messages(each, isOutput || name === 'output' || name === 'crash'),
+      ]),
     ) as T;
   }
 

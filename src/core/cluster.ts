@@ -6,6 +6,7 @@
 import type { Client } from './client.ts';
 import type { FileCoverage } from './code-coverage.ts';
 import type { ClusterView } from './context.ts';
+import type { Crash } from './crash.ts';
 import type { Eventual } from './eventual.ts';
 import type { StepFault } from './faults/protocol-step.ts';
 import type { ProxyOutage } from './faults/proxy-outage.ts';
@@ -386,6 +387,8 @@ export interface NodeExit {
   readonly node: NodeId;
   readonly timeNs: number;
   readonly reason: string;
+  /** What `reason` describes. It may be omitted if the node is restarted. */
+  readonly crash?: Crash;
   /** The node is restarted, usually by its policy, so the exit is counted and is not a failure. */
   readonly isRestarted?: true;
   /** No policy restarted the node: faultline retried a start that a fault had hit. */

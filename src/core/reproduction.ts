@@ -81,8 +81,8 @@ export interface Trial {
     readonly unrelated: readonly number[];
   };
   readonly leads?: Leads;
-  /** Set if the anomaly is the exit of a node. */
-  readonly exit?: { readonly node?: string; readonly message: string };
+  /** Set if the anomaly is the exit of a node. `identity` is that of its crash; earlier releases stored none. */
+  readonly exit?: { readonly node?: string; readonly message: string; readonly identity?: string };
   /** The simulated time that the run took. */
   readonly durationNs?: number;
   /** Empty if it could not be run. */

@@ -27,8 +27,8 @@ export function log(event: object): void {
 
 /** A bug of the program, or of ours: the process dies of it, as any server would. */
 export function crash(error: unknown): never {
-  const stack = error instanceof Error ? error.stack : undefined;
-  log({ name: 'crashed', error: messageOf(error), stack });
+  const { name: errorClass, stack } = error instanceof Error ? error : ({} as Partial<Error>);
+  log({ name: 'crashed', error: messageOf(error), errorClass, stack });
   process.exit(1);
 }
 

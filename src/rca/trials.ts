@@ -49,10 +49,12 @@ export function filteredTrials(
 }
 
 /**
- * Whether the same node has exited with the same error, apart from its numbers. Nodes without roles are
+ * Whether the same node has exited with the same error, apart from its values. Nodes without roles are
  * interchangeable. True if neither anomaly is an exit.
  */
 export function isSameExit(a: Trial['exit'], b: Trial['exit'], hasFixedNodes = false): boolean {
   if (a === undefined || b === undefined) return a === b;
-  return templateOf(a.message) === templateOf(b.message) && (!hasFixedNodes || a.node === b.node);
+  const isSameCrash =
+    a.identity && b.identity ? a.identity === b.identity : templateOf(a.message) === templateOf(b.message);
+  return isSameCrash && (!hasFixedNodes || a.node === b.node);
 }

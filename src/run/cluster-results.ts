@@ -94,13 +94,14 @@ function doubtAbout(
   return `${what}, soon after its disk was full, but its log shows no refused write (${advice}): ${reason}`;
 }
 
-function exitAnomaly({ node, timeNs, reason }: NodeExit, noun: string): Anomaly {
+function exitAnomaly({ node, timeNs, reason, crash }: NodeExit, noun: string): Anomaly {
   return {
     type: 'node-exit',
     ...TRAITS.exit,
     atNs: timeNs,
     message: `${noun} ${node} exited unexpectedly at ${(timeNs / 1e9).toFixed(3)} s: ${reason}`,
     ops: [],
+    ...(crash && { crash }),
     detail: { node, atMs: timeNs / 1e6 },
   };
 }

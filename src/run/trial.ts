@@ -1,5 +1,7 @@
 /** Runs a reproduction, and reports whether it fails in the same way. */
+
 import type { Catalog } from '../catalog.ts';
+import { crashIdentity } from '../core/crash.ts';
 import { FaultlineError } from '../core/errors.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
@@ -67,7 +69,14 @@ export function earliestProof(
 function exitField(anomaly: Anomaly): Pick<Trial, 'exit'> {
   if (anomalyTraits(anomaly).symptom !== 'exit') return {};
   const { node } = (anomaly.detail ?? {}) as { readonly node?: unknown };
-  return { exit: { message: anomaly.message, ...(typeof node === 'string' && { node }) } };
+  const { message, crash } = anomaly;
+  return {
+    exit: {
+      message,
+      ...(crash && { identity: crashIdentity(crash) }),
+      ...(typeof node === 'string' && { node }),
+    },
+  };
 }
 
 /** The anomalies of the same kind. */

@@ -3,7 +3,9 @@
  * to its process. It is single-threaded, synchronous and driven only by the seed, so the same calls give the
  * same trace. Time jumps from event to event.
  */
+
 import type { NodeExit } from '../core/cluster.ts';
+import { handlerCrash } from '../core/crash.ts';
 import { assert, FaultlineError, messageOf } from '../core/errors.ts';
 import { logEventName } from '../core/log-event-name.ts';
 import type { NodeId } from '../core/node.ts';
@@ -535,7 +537,12 @@ export class SimWorld {
       process.onExit(error);
       return;
     }
-    this.exits.push({ node: machine.id, timeNs: this.nowNs, reason: messageOf(error) });
+    this.exits.push({
+      node: machine.id,
+      timeNs: this.nowNs,
+      reason: messageOf(error),
+      crash: handlerCrash(error),
+    });
     this.emit(machine, { kind: 'exited' });
     const stack = error instanceof Error ? (error.stack ?? '') : '';
     this.#onLog?.(machine.id, this.nowNs, { name: 'exited', reason: messageOf(error), stack });

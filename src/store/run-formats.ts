@@ -198,8 +198,25 @@ const plan = v.object({
   endNs: v.optional(nanoseconds),
 });
 
+export const ANOMALY_IDENTITY = {
+  crash: v.optional(
+    v.object({
+      source: string,
+      errorClass: v.optional(string),
+      message: v.optional(string),
+      frame: v.optional(v.object({ function: v.optional(string), file: string, line: number })),
+      exitCode: v.optional(number),
+      signal: v.optional(string),
+      service: v.optional(string),
+      output: strings,
+    }),
+  ),
+  assertion: v.optional(string),
+};
+
 const anomaly = v.object({
   type: string,
+  ...ANOMALY_IDENTITY,
   message: string,
   steps: v.optional(strings),
   advice: v.optional(strings),

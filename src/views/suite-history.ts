@@ -1,4 +1,5 @@
 /** What a suite remembers from night to night. It is part of `outcome.json`, and refers to no other file. */
+import type { Crash } from '../core/crash.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 
@@ -35,6 +36,9 @@ export interface TrackedFailure {
   readonly checker: string;
   readonly type: string;
   readonly reason: string;
+  /** As in `Anomaly`. Releases up to 0.4.0 stored neither. */
+  readonly crash?: Crash;
+  readonly assertion?: string;
   /** As in `SuiteFailure`. */
   readonly headline?: string;
   /** Null if it was never shrunk completely. */

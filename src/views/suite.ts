@@ -3,6 +3,7 @@
  * rendered as a page, and serves as the baseline of the next suite run; see docs/reference/suites.md.
  */
 
+import type { Crash } from '../core/crash.ts';
 import type { KeptBound, SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { NemesisCoverage, NemesisPair, UnreachedSite } from './coverage.ts';
@@ -106,6 +107,9 @@ export interface SuiteFailure {
   readonly type: string;
   /** The message of the anomaly. */
   readonly reason: string;
+  /** As in `Anomaly`. Releases up to 0.4.0 stored neither. */
+  readonly crash?: Crash;
+  readonly assertion?: string;
   /** The headline of its report. Omitted, like `conclusion`, if its run was not investigated. */
   readonly headline?: string;
   /** At most three sentences that tell what happened in the shrunk run, or else in the first run. */

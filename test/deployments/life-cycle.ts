@@ -124,6 +124,11 @@ export function exitTests(on: string) {
     expect(exits).toMatchObject([{ node: 'front-1' }]);
     expect(exits[0].isRestarted).toBeUndefined();
     expect(exits[0].reason).toMatch(/^uncaught TypeError: Cannot read .*, at .*server\.mjs:\d+.*exit code 1/);
+    expect(exits[0].crash).toMatchObject({
+      errorClass: 'TypeError',
+      frame: { file: 'server.mjs' },
+      exitCode: 1,
+    });
     expect(problems).toEqual([expect.stringMatching(/^front-1 is not running: .*TypeError/)]);
   });
 

@@ -205,7 +205,7 @@ nightly(() => {
   });
 });
 
-it('crashes have one signature if only their node, time, position and values differ', () => {
+it('stored crashes without typed data have one signature if only their node, time, position and values differ', () => {
   const signature = (where, error) =>
     signatureOf(
       {

@@ -4,6 +4,7 @@
  */
 
 import type { AssertionSummary } from '../assertion.ts';
+import type { Crash } from '../crash.ts';
 import type { Key, OpExchange, ProcessId } from '../history/op.ts';
 import type { AnomalyTraits } from './anomaly-traits.ts';
 
@@ -97,6 +98,10 @@ export interface Anomaly extends AnomalyTraits {
   readonly edges?: readonly AnomalyEdge[];
   /** The weakest consistency models that forbid it, such as `read-committed`. */
   readonly rulesOut?: readonly string[];
+  /** Set if a node has exited. Suites and shrinking tell crashes apart by it. */
+  readonly crash?: Crash;
+  /** Set if an assertion has failed: the message by which the program names it. */
+  readonly assertion?: string;
   /** Checker-specific data, such as states or bounds. Must be JSON-serializable. */
   readonly detail?: unknown;
 }

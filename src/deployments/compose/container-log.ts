@@ -1,8 +1,10 @@
 /** Follows the output of a container across restarts, without losing or repeating a line. */
+
 import { type Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container } from 'dockerode';
+import type { Crash } from '../../core/crash.ts';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
 import { LastLines } from '../project/last-lines.ts';
 
@@ -47,6 +49,10 @@ export class ContainerLog {
 
   get lastLines(): string {
     return this.#last.text;
+  }
+
+  crash(exitCode: number): Crash {
+    return this.#last.crash(exitCode);
   }
 
   async #read(): Promise<void> {

@@ -222,6 +222,7 @@ export class ServiceNode implements ManagedNode {
     events.onUnaskedExit(
       this.id,
       `${how}${exitCode === 0 ? jobHint(this.replica) : ''}; ${this.log.lastLines}`,
+      { ...this.log.crash(exitCode), service: this.replica.service },
     );
   }
 

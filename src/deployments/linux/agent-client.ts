@@ -1,5 +1,6 @@
 /** The control process's connection to an agent: sends calls, receives events, and renews the lease. */
 
+import type { Crash } from '../../core/crash.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
@@ -26,7 +27,7 @@ export interface AgentEvents {
   /** A sidecar holds a new connection until it gets the call `decideEgress`. */
   onContact?(contact: Contact): void;
   onGone?(): void;
-  onBroke?(reason: string, isClean?: boolean): void;
+  onBroke?(reason: string, crash: Crash): void;
   /** The agent exited unexpectedly, so its node can no longer be controlled. */
   onLost(error: FaultlineError): void;
 }
@@ -108,7 +109,7 @@ export class AgentClient<Calls = AgentCalls> {
     else if ('role' in message) this.#events.onRole?.(message.role);
     else if ('contact' in message) this.#events.onContact?.(message.contact);
     else if ('gone' in message) this.#events.onGone?.();
-    else if ('broke' in message) this.#events.onBroke?.(message.broke, message.isClean);
+    else if ('broke' in message) this.#events.onBroke?.(message.broke, message.crash);
     else if ('answer' in message) this.#open.get(message.id)?.resolve(message.answer);
     else if (message.predicate !== undefined)
       this.#open

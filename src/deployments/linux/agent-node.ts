@@ -38,7 +38,7 @@ export class AgentNode implements ManagedNode {
         this.#role = role;
       },
       onGone: () => this.#gone(),
-      onBroke: (reason, isClean) => events.onUnaskedExit(this.id, reason, isClean),
+      onBroke: (reason, crash) => events.onUnaskedExit(this.id, reason, crash),
       onLost: (error) => {
         this.#gone();
         events.onFailure(error);

@@ -6,6 +6,7 @@
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
+import type { Crash } from '../../core/crash.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
@@ -61,8 +62,8 @@ export interface ManagedNode {
 /** What a backend reports to the cluster. */
 export interface BackendEvents {
   onLog(node: NodeId, text: string): void;
-  /** A node exited unexpectedly. `isClean`: with exit code 0. */
-  onUnaskedExit(node: NodeId, reason: string, isClean?: boolean): void;
+  /** A node exited unexpectedly. */
+  onUnaskedExit(node: NodeId, reason: string, crash: Crash): void;
   /** A node exited, and the backend's own supervisor restarts it. */
   onRestart(node: NodeId, reason: string): void;
   /** The backend has withheld or ended the faults of a node, as its system asked. */

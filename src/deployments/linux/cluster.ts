@@ -10,6 +10,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, Link, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
+import { type Crash, handlerCrash } from '../../core/crash.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -388,11 +389,11 @@ class RunState {
         if (this.lateExits.isExposed(id) && reportsRefusedWrite(text)) this.lateExits.onRefusal(id);
         this.#spec.onLog({ node: id, timeNs: this.nowNs(), text });
       },
-      onUnaskedExit: (id, reason, isClean) => {
+      onUnaskedExit: (id, reason, crash) => {
         if (this.isClosing) return;
-        if (this.supervisor?.onExit(id, reason, !isClean))
+        if (this.supervisor?.onExit(id, reason, crash.exitCode !== 0))
           this.#onRestart(id, reason, this.supervisor.isStartRetried(id));
-        else this.#onExit(id, reason);
+        else this.#onExit(id, reason, crash);
       },
       onRestart: (id, reason) => {
         if (this.isClosing) return;
@@ -423,7 +424,7 @@ class RunState {
   /** A client's exception is recorded as an exit. A `FaultlineError` also aborts the run. */
   onClientCrash(id: NodeId, error: unknown): void {
     if (error instanceof FaultlineError) this.time.fail(error);
-    this.#onExit(id, messageOf(error), error instanceof Error ? error.stack : undefined);
+    this.#onExit(id, messageOf(error), handlerCrash(error), error instanceof Error ? error.stack : undefined);
   }
 
   #onRestart(id: NodeId, reason: string, isStartRetried = false): void {
@@ -439,9 +440,15 @@ class RunState {
     this.lateExits.onEnd(id);
   }
 
-  #onExit(id: NodeId, reason: string, stack?: string): void {
+  #onExit(id: NodeId, reason: string, crash: Crash, stack?: string): void {
     const afterFullDisk = this.lateExits.causeOf(id);
-    this.exits.push({ node: id, timeNs: this.nowNs(), reason, ...(afterFullDisk && { afterFullDisk }) });
+    this.exits.push({
+      node: id,
+      timeNs: this.nowNs(),
+      reason,
+      crash,
+      ...(afterFullDisk && { afterFullDisk }),
+    });
     this.events.onLog(id, JSON.stringify({ t: Date.now(), name: 'exited', reason, stack }));
     this.lateExits.onEnd(id);
     if (afterFullDisk !== undefined) this.restart(id);

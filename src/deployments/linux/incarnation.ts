@@ -1,4 +1,5 @@
 /** One lifetime of a node on this machine, from start to exit, whatever processes it consists of. */
+import type { Crash } from '../../core/crash.ts';
 import type { HostClocks } from '../../env/real/host-protocol.ts';
 import type { ProcessRef } from './proc.ts';
 
@@ -24,6 +25,8 @@ export interface Incarnation {
   readonly lastWords: string;
   /** Why it exited with this status, beginning with the program's own error if it logged one. */
   exitReason(status: string): string;
+  /** The same as data. */
+  crash(exit: ProcessExit): Crash;
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void;
   /** Signals only its main process, as a container engine does. */
   requestStop(signal: NodeJS.Signals): void;

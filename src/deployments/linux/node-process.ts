@@ -4,7 +4,10 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { type Crash, errorFields, statusFields } from '../../core/crash.ts';
 import { FaultlineError } from '../../core/errors.ts';
+import { parseLogEvent } from '../../core/log-event.ts';
+import { framesOf } from '../../core/stack.ts';
 import { HEAP_FLAGS } from '../../env/real/heap.ts';
 import {
   type HostClocks,
@@ -13,6 +16,7 @@ import {
   LineSplitter,
   parseReport,
 } from '../../env/real/host-protocol.ts';
+import { serverCrash } from '../server/exit-reason.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from './incarnation.ts';
 import { HOST_PATH } from './paths.ts';
 import { afterPipesDrain } from './pipe-drain.ts';
@@ -82,16 +86,29 @@ export class NodeProcess implements Incarnation {
 
   /** The most relevant line of its log, for error messages. */
   get lastWords(): string {
-    const crash = this.#lastLines.findLast((line) => line.includes('"name":"crashed"'));
-    if (crash !== undefined) return `it crashed: ${crashError(crash)}`;
+    const crashed = this.#crashedEvent;
+    if (crashed !== undefined) return `it crashed: ${crashed.error}`;
     // If the program failed to load, Node prints the error, then its stack and its version.
     const line = this.#lastLines.find((each) => /^\w*Error\b/.test(each)) ?? this.#lastLines.at(-1);
     return line === undefined ? 'it logged nothing' : `last log line: ${line.slice(0, LAST_WORDS_MAX)}`;
   }
 
   exitReason(status: string): string {
-    const crash = this.#lastLines.findLast((line) => line.includes('"name":"crashed"'));
-    return crash === undefined ? `${status}; ${this.lastWords}` : `${crashError(crash)} (${status})`;
+    const crashed = this.#crashedEvent;
+    return crashed === undefined ? `${status}; ${this.lastWords}` : `${crashed.error} (${status})`;
+  }
+
+  crash(exit: ProcessExit): Crash {
+    const crashed = this.#crashedEvent;
+    if (crashed === undefined) return serverCrash(exit, this.#lastLines);
+    const message = String(crashed.error);
+    const fields = errorFields(crashed.errorClass as string | undefined, message, framesOf(crashed));
+    return { source: 'handler', ...fields, ...statusFields(exit), output: [message] };
+  }
+
+  /** The fields of the event that the host logs when the program throws. */
+  get #crashedEvent(): Readonly<Record<string, unknown>> | undefined {
+    return this.#lastLines.map(parseLogEvent).findLast((event) => event?.name === 'crashed')?.fields;
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -155,14 +172,5 @@ export class NodeProcess implements Incarnation {
 
   #closePipes(): void {
     for (const pipe of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) pipe?.destroy();
-  }
-}
-
-/** Extracts the error from a `crashed` log event. */
-function crashError(line: string): string {
-  try {
-    return String((JSON.parse(line) as { error?: unknown }).error);
-  } catch {
-    return line.slice(0, LAST_WORDS_MAX);
   }
 }

@@ -2,6 +2,7 @@
 
 import { mkdirSync } from 'node:fs';
 import type { NodeView } from '../../core/context.ts';
+import type { Crash } from '../../core/crash.ts';
 import type { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
@@ -38,8 +39,8 @@ export interface NodeRunnerOptions {
   readonly onLog: (text: string) => void;
   /** The node reported a new role. */
   readonly onRole?: (role: string) => void;
-  /** The node exited unexpectedly. `isClean`: with exit code 0. */
-  readonly onUnaskedExit: (reason: string, isClean: boolean) => void;
+  /** The node exited unexpectedly. */
+  readonly onUnaskedExit: (reason: string, crash: Crash) => void;
 }
 
 export class NodeRunner implements ManagedNode {
@@ -273,7 +274,7 @@ export class NodeRunner implements ManagedNode {
     const asked = this.#isStopping || this.#wasKilledRunning || (this.#ending && signal === 'SIGKILL');
     if (asked) return;
     const how = signal === null ? exitCodeText(code) : `killed by ${signal}`;
-    this.#options.onUnaskedExit(process.exitReason(how), code === 0);
+    this.#options.onUnaskedExit(process.exitReason(how), process.crash({ code, signal }));
   }
 }
 

@@ -3,7 +3,9 @@
  * The agent replies to each call with its id, and sends node events in between. Faults last only while calls
  * or lease renewals keep arriving.
  */
+
 import type { Capability, DiskDamage, Strobe } from '../../core/cluster.ts';
+import type { Crash } from '../../core/crash.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
@@ -145,7 +147,7 @@ export type FromAgent =
   /** The node's process has exited. */
   | { readonly gone: true }
   /** The exit was unexpected, for this reason. */
-  | { readonly broke: string; readonly isClean?: boolean };
+  | { readonly broke: string; readonly crash: Crash };
 
 export function formatLine(message: ToAgent | FromAgent): string {
   return `${JSON.stringify(message)}\n`;

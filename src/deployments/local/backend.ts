@@ -67,7 +67,7 @@ export class LocalBackend implements NodeBackend {
       onSpawn: (process) => this.#cleanup.watch(id, process),
       onGone: (process) => this.#cleanup.forget(id, process),
       onLog: (text) => events.onLog(id, text),
-      onUnaskedExit: (reason) => events.onUnaskedExit(id, reason),
+      onUnaskedExit: (reason, crash) => events.onUnaskedExit(id, reason, crash),
     });
   }
 

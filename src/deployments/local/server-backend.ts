@@ -81,7 +81,7 @@ export class LocalServerBackend implements NodeBackend {
         clock?.onProcessGone(process.pid);
       },
       onLog: (text) => spec.events.onLog(id, text),
-      onUnaskedExit: (reason, isClean) => spec.events.onUnaskedExit(id, reason, isClean),
+      onUnaskedExit: (reason, crash) => spec.events.onUnaskedExit(id, reason, crash),
     });
   }
 }

@@ -1,4 +1,5 @@
 /** A Maelstrom node on this machine, across restarts. */
+
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import type { NodeView } from '../../core/context.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
@@ -6,6 +7,7 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ProgramFactory } from '../../env/env.ts';
 import type { BridgeEnv, ProgramEvents, ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
+import type { ExitStatus } from '../../sim/kernel/signals.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { ManagedNode } from '../linux/backend.ts';
 import type { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
@@ -68,7 +70,7 @@ export class LocalNode implements ManagedNode {
           this.#wasReady = true;
           resolve();
         },
-        onViolation: (type, what, isSilent) => this.fail(type, what, isSilent && !this.#wasReady),
+        onViolation: (type, what, isSilent, exit) => this.fail(type, what, isSilent && !this.#wasReady, exit),
       };
       router.attach(this.id, (env) => program({ ...env, host } as BridgeEnv)).onStart();
     });
@@ -78,12 +80,12 @@ export class LocalNode implements ManagedNode {
    * Ends the run. The node is killed first, so that the error has all that it wrote to standard error.
    * `isSlowStart`: its first start has timed out, which on a busy machine proves nothing about the program.
    */
-  fail(type: ViolationType, what: string, isSlowStart = false): void {
+  fail(type: ViolationType, what: string, isSlowStart = false, exit?: ExitStatus): void {
     const { session, onError } = this.#options;
     if (this.#isRetired) return;
     this.#isRetired = true;
     this.#failure = this.kill().then(() => {
-      const failure = session.failureOf(this.id, type, what);
+      const failure = session.failureOf(this.id, type, what, exit);
       const { message, steps = [] } = failure.anomaly;
       onError(isSlowStart ? new FaultlineError('start-timeout', [message, ...steps].join('; ')) : failure);
     });
@@ -145,7 +147,7 @@ export class LocalNode implements ManagedNode {
     started.ended
       .finally(() => ref !== null && registry.forget(this.id, ref))
       .then(
-        (how) => isCurrent() && events.onExit(how),
+        (exit) => isCurrent() && events.onExit(exit),
         (error: unknown) => Promise.reject(cannotStart(argv[0], error)),
       )
       .catch(onError);

@@ -12,8 +12,10 @@ import { Network } from '../../runtimes/maelstrom/network.ts';
 import type { ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
 import { NodeLog } from '../../runtimes/maelstrom/node-log.ts';
 import { Traffic } from '../../runtimes/maelstrom/traffic.ts';
+import type { ExitStatus } from '../../sim/kernel/signals.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import { serverCrash } from '../server/exit-reason.ts';
 
 const RECORDED_BODY_CHARS = 200;
 
@@ -45,13 +47,14 @@ export class Session {
   }
 
   /** The error that ends the run, with the node's last lines of standard error. */
-  failureOf(node: NodeId, type: ViolationType, what: string): NodeFailure {
+  failureOf(node: NodeId, type: ViolationType, what: string, exit?: ExitStatus): NodeFailure {
     const stderr = this.logOf(node).takeTail();
     return new NodeFailure({
       type,
       ...(type === 'node-exit' ? TRAITS.exit : TRAITS.error),
       message: `node ${node} ${what}`,
       steps: stderr.length === 0 ? ['It wrote nothing to stderr.'] : stderr.map((line) => `stderr: ${line}`),
+      ...(exit && { crash: serverCrash(exit, stderr) }),
       ops: [],
       atNs: this.#nowNs(),
       detail: { node, atMs: this.#nowNs() / 1e6 },

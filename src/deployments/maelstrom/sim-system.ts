@@ -3,6 +3,7 @@
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
+import { CrashError } from '../../core/crash.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -23,7 +24,7 @@ import type { SimWorld } from '../../sim/world.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { exitReason } from '../server/exit-reason.ts';
+import { exitReason, serverCrash } from '../server/exit-reason.ts';
 import { GapGuard } from '../sim/guards/gap-guard.ts';
 import { gapHint } from '../sim/guards/gap-hint.ts';
 import type { SimLateExits } from '../sim/late-exits.ts';
@@ -102,16 +103,18 @@ export class MaelstromSystem implements SimSystem {
         this.#started.add(node);
         this.gaps.onReady(node);
       },
-      onViolation: (type, what) => {
+      onViolation: (type, what, _isSilent, exit) => {
         // What a killed program prints before its stack has unwound never happened.
         if (!process.alive) return;
         // The world ends a process whose event throws, and the heal restarts it.
-        if (type === 'node-exit' && this.#mayExit(machine))
-          throw new Error(exitReason(what, this.#session.logOf(node).takeTail()));
+        if (exit !== undefined && this.#mayExit(machine)) {
+          const stderr = this.#session.logOf(node).takeTail();
+          throw new CrashError(exitReason(what, stderr), serverCrash(exit, stderr));
+        }
         const hint = type === 'node-exit' ? gapHint(this.#launcher, [machine], this.#world) : undefined;
         const gap = type === 'node-exit' ? this.gaps.errorFor(node, what) : undefined;
         const failure =
-          gap ?? this.#session.failureOf(node, type, hint === undefined ? what : `${what} (${hint})`);
+          gap ?? this.#session.failureOf(node, type, hint === undefined ? what : `${what} (${hint})`, exit);
         // The throw ends a loop that floods; the abort ends the run even if the program catches it.
         this.#runtime.turns.abort(failure);
         throw failure;
@@ -177,7 +180,7 @@ export class MaelstromSystem implements SimSystem {
         this.#world.actions?.add(id, { kind: 'log', text: text.trim().replaceAll('\n', ' ⏎ ') });
         log.push(text);
       },
-      onExit: ({ code, signal }) => events.onExit(signal === null ? `with code ${code}` : `on ${signal}`),
+      onExit: (exit) => events.onExit(exit),
     });
     return (text) => input!.write(text);
   }

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ExitStatus } from '../../sim/kernel/signals.ts';
 import { MARKER_VARIABLE } from '../linux/cleanup/resources.ts';
 import { afterPipesDrain } from '../linux/pipe-drain.ts';
 import { openPipes, type Pipes } from '../linux/pipes.ts';
@@ -23,7 +24,7 @@ export interface StdioOptions {
 
 export class StdioProcess {
   /** Resolves to how it ended, once its output has been read. Rejects if it could not be started. */
-  readonly ended: Promise<string>;
+  readonly ended: Promise<ExitStatus>;
   readonly #child: ChildProcess;
   readonly #pipes: Pipes;
   #unwritten = '';
@@ -49,11 +50,11 @@ export class StdioProcess {
     this.ended = this.#awaitEnd(drained).finally(() => this.#closePipes());
   }
 
-  async #awaitEnd(drained: Promise<unknown>): Promise<string> {
+  async #awaitEnd(drained: Promise<unknown>): Promise<ExitStatus> {
     const [code, signal] = await once(this.#child, 'exit');
     this.#killGroup();
     await Promise.race([drained, new Promise<void>((resolve) => afterPipesDrain(resolve))]);
-    return signal === null ? `with code ${code}` : `on ${signal}`;
+    return { code, signal };
   }
 
   get pid(): number | null {

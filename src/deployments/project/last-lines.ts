@@ -1,5 +1,6 @@
 /** The end of a container's log, for messages. */
-import { EXIT_LINES, logTail } from '../server/exit-reason.ts';
+import type { Crash } from '../../core/crash.ts';
+import { EXIT_LINES, logTail, serverCrash } from '../server/exit-reason.ts';
 import { loggedError } from '../server/uncaught-error.ts';
 
 const SHOWN_LINES = 5;
@@ -11,6 +12,10 @@ export class LastLines {
   add(line: string): void {
     this.#lines.push(line.slice(0, LINE_CHARS_MAX));
     if (this.#lines.length > EXIT_LINES) this.#lines.shift();
+  }
+
+  crash(exitCode: number): Crash {
+    return serverCrash({ code: exitCode }, this.#lines);
   }
 
   get text(): string {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exitCodeText, exitReason, lastLogLines, logTail } from './exit-reason.ts';
+import { exitCodeText, exitReason, lastLogLines, logTail, serverCrash } from './exit-reason.ts';
 
 it.each([
   [
@@ -101,4 +101,38 @@ it.each([
   ['Error: x\n    at f\nready\nserving', 'ready | serving'],
 ])('the tail of a log has the message of the stack trace that ends it (%#)', (log, tail) => {
   expect(logTail(log.split('\n'), 2)).toBe(tail);
+});
+
+it.each([
+  [
+    '    ^\nTypeError [ERR_X]: no y\n    at f (/a/node_modules/l/i.js:1:1)\n    at A.g (/a/a.js:3:5)\nNode.js v20.1.0',
+    ['TypeError', 'no y', { function: 'g', file: 'a.js', line: 3 }],
+  ],
+  [
+    'Traceback:\n  File "/a/a.py", line 9, in main\n  File "/a/b.py", line 7, in load\n    d[1]\ndb.Gone: 1',
+    ['db.Gone', '1', { function: 'load', file: 'b.py', line: 7 }],
+  ],
+  [
+    'panic: nil map\ngoroutine 1 [running]:\nmain.(*Store).put(0xc000, {0x1})\n\t/a/store.go:12 +0x1d',
+    ['panic', 'nil map', { function: 'put', file: 'store.go', line: 12 }],
+  ],
+  [
+    'Exception in thread "pool-1" java.io.IOException: full\n\tat com.a.Wal.append(Wal.java:8)',
+    ['java.io.IOException', 'full', { function: 'append', file: 'Wal.java', line: 8 }],
+  ],
+  ...["'main'", "'main' (41)"].map((thread) => [
+    `thread ${thread} panicked at src/wal.rs:5:9:\nbad checksum\nnote: run with RUST_BACKTRACE=1`,
+    ['panic', 'bad checksum', { file: 'wal.rs', line: 5 }],
+  ]),
+  ['listening\nFATAL: no space', [undefined, 'FATAL: no space', undefined]],
+  ['PUT /1\nout of slots', [undefined, 'out of slots', undefined]],
+  ['PUT /1\nGET /1\nPUT /2', [undefined, undefined, undefined]],
+])('finds the class, the message and the frame of the crash in %j', (log, expected) => {
+  const { errorClass, message, frame, exitCode } = serverCrash({ code: 3 }, log.split('\n'));
+  expect([errorClass, message, frame, exitCode]).toEqual([...expected, 3]);
+});
+
+it('the line before a signal is not the message of the crash', () => {
+  for (const exit of [{ code: null, signal: 'SIGSEGV' }, { code: 139 }])
+    expect(serverCrash(exit, ['compacting']).message).toBeUndefined();
 });

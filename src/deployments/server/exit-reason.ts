@@ -1,12 +1,15 @@
 /** Says why a server exited, from its exit status and the end of its log. Its own error comes first. */
 
+import { type Crash, errorFields, messageTemplate, statusFields } from '../../core/crash.ts';
 import { NOT_FOUND_STATUS } from '../../runtimes/script-problem.ts';
-import { loggedError, type UncaughtError } from './uncaught-error.ts';
+import { loggedError, rustPanic, type UncaughtError } from './uncaught-error.ts';
 
 /** How many of the last log lines a caller should retain: a stack trace and its error's fields fit. */
 export const EXIT_LINES = 60;
 const SHOWN_LINES = 3;
 const SHOWN_CHARS_MAX = 600;
+/** How a shell or a container engine reports SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL, SIGSEGV and SIGTERM. */
+const SIGNAL_STATUSES = [132, 134, 135, 136, 137, 139, 143];
 /** Servers often log the error first, followed by many lines about shutting down. */
 const ERROR_LINE = /error|fatal|panic|fail|cannot|denied|invalid/i;
 const NPM_ERROR = /^npm (error|ERR!)( |$)/;
@@ -31,7 +34,6 @@ export function exitReason(status: string, lines: readonly string[]): string {
   return `${status}; ${lastLogLines(lines)}`;
 }
 
-/** The signatures that suites have stored depend on the text before `, at`, so that text must not change. */
 export function crashReason(status: string, { headline, isPanic, position, origin }: UncaughtError): string {
   const where = position === undefined ? '' : `, at ${position}`;
   if (isPanic) return `${headline.slice(0, SHOWN_CHARS_MAX)} (${status})${where}`;
@@ -39,9 +41,36 @@ export function crashReason(status: string, { headline, isPanic, position, origi
   return `${error}${where} (${status})${origin === undefined ? '' : `; ${origin}`}`;
 }
 
-export function lastLogLines(log: readonly string[]): string {
+/** What `exitReason` and `crashReason` describe. `error` is the uncaught error, if the log is not needed for it. */
+export function serverCrash(
+  exit: Parameters<typeof statusFields>[0],
+  log: readonly string[],
+  error = loggedError(log),
+): Crash {
+  const status = statusFields(exit);
+  if (error !== undefined) {
+    const output = [error.headline.slice(0, SHOWN_CHARS_MAX)];
+    return { source: error.isPanic ? 'panic' : 'exception', ...error.fields, ...status, output };
+  }
   const lines = withoutNpmDetails(log);
-  if (lines.length === 0) return 'it logged nothing';
+  const last = (lines.at(-1) ?? '').trim().slice(0, SHOWN_CHARS_MAX);
+  const isError = ERROR_LINE.test(lines.at(-1) ?? '');
+  // A program that chooses to exit often says why. A line like an earlier one is routine, and a signal comes
+  // after any line.
+  const isRoutine = lines.slice(0, -1).some((line) => messageTemplate(line.trim()) === messageTemplate(last));
+  const isSignal = status.signal !== undefined || SIGNAL_STATUSES.includes(status.exitCode ?? 0);
+  const fields = rustPanic(lines) ?? errorFields(undefined, isError || !(isRoutine || isSignal) ? last : '');
+  return isError
+    ? { source: 'error-line', ...fields, ...status, output: [last] }
+    : { source: 'status', ...fields, ...status, output: tellingLines(lines) };
+}
+
+export function lastLogLines(log: readonly string[]): string {
+  const lines = tellingLines(withoutNpmDetails(log));
+  return lines.length === 0 ? 'it logged nothing' : `last log lines: ${lines.join(' | ')}`;
+}
+
+function tellingLines(lines: readonly string[]): string[] {
   // The line that says "error" may be only a heading, so the very last lines are always shown.
   const errors = lines.flatMap((line, i) => (ERROR_LINE.test(line) ? i : [])).slice(-SHOWN_LINES);
   // A package manager's own errors may follow the line in which a shell names a missing program.
@@ -49,7 +78,7 @@ export function lastLogLines(log: readonly string[]): string {
   const shown = lines.filter(
     (_, i) => errors.includes(i) || i === missing || i >= lines.length - SHOWN_LINES,
   );
-  return `last log lines: ${shown.map((line) => line.slice(0, SHOWN_CHARS_MAX)).join(' | ')}`;
+  return shown.map((line) => line.slice(0, SHOWN_CHARS_MAX));
 }
 
 /** The last `count` lines. If those start within a stack trace, the line of its error precedes them. */

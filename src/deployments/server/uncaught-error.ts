@@ -1,5 +1,7 @@
 /** Finds the error that ended a program, in its log or in the value that it threw in the simulator. */
+
 import { type CodePosition, positionText, shortPath } from '../../core/code-position.ts';
+import { type ErrorFields, errorFields, type NamedPosition, thrownFields } from '../../core/crash.ts';
 import { messageOf } from '../../core/errors.ts';
 import { formatFrame, framesOf, type StackFrame } from '../../core/stack.ts';
 import type { ProgramExit } from '../../runtimes/program-runtime.ts';
@@ -12,6 +14,7 @@ export interface UncaughtError {
   readonly position: string | undefined;
   /** Why no handler received the error, if the runtime says so. */
   readonly origin?: string | undefined;
+  readonly fields: ErrorFields;
 }
 
 const NODE_FOOTER = /^Node\.js v\d/;
@@ -19,7 +22,7 @@ const NODE_FOOTER = /^Node\.js v\d/;
 const NODE_FOOTER_LINES = 3;
 const NODE_CARET = /^\s*\^+\s*$/;
 const NODE_EMISSION = /^Emitted 'error' event(?: on (.*) instance)? at:$/m;
-const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+)/;
+const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+)(?:, in (.+))?/;
 const PYTHON_RUNTIME = /^<frozen |\/lib(64)?\/python\d[\d.]*\/(?!(site|dist)-packages\/)/;
 const PANIC = /^(panic: |fatal error: |thread '.*' panicked at |Exception in thread )/;
 const GO_FRAME = /^\s+(.+\.go):(\d+)( |$)/;
@@ -30,6 +33,10 @@ const GO_RUNTIME = new Set(
   regexp runtime slices sort strconv strings sync syscall testing text time unicode unique weak`.split(/\s+/),
 );
 const JAVA_FRAME = /^\s+at (?:\S*\/)?([^\s/(]+)\((.+:\d+)\)/;
+/** `TypeError [ERR_X]: message`, `pkg.KeyError: message`, `panic: message`, or a class alone. */
+const CLASS_AND_MESSAGE = /^(?:Exception in thread ".*?" )?(fatal error|[\w.$]+)(?: \[\w+\])?(?:: (.*)|:?$)/;
+/** Before Rust 1.73, the message came before the position. Since then, it is on the next line. */
+const RUST_PANIC = /^thread '.*' (?:\(\d+\) )?panicked at (?:'(.*)', )?(.+):(\d+):\d+:?$/;
 const JAVA_RUNTIME = /^(javax?|jdk|sun|com\.sun)\./;
 
 export function loggedError(lines: readonly string[]): UncaughtError | undefined {
@@ -43,6 +50,7 @@ export function thrownError({ error, isRejection, emissionStack = '' }: ProgramE
   return {
     headline: `${error instanceof Error ? `${error.name}: ` : ''}${messageOf(error).split('\n')[0]}`,
     position,
+    fields: thrownFields(error),
     origin:
       missingListenerText(emissionStack, position, userPosition) ??
       (isRejection ? 'a promise rejection was unhandled' : undefined),
@@ -73,11 +81,16 @@ function nodeError(lines: readonly string[]): UncaughtError | undefined {
   // The error's fields open on the line of its last frame.
   const stack = rest.map((line) => line.replace(/ \{$/, '')).join('\n');
   // The stacks of an emission or a cause may follow, and their frames have not called those of the error.
-  const position = stack
-    .split(/\n(?!\s+(?:at|\.\.\.) )/)
-    .map((part) => positionText(framesOf({ stack: part }), formatFrame))
-    .find(Boolean);
-  return { headline: headline.trim(), position, origin: missingListenerText(stack, position, formatFrame) };
+  const stacks = stack.split(/\n(?!\s+(?:at|\.\.\.) )/).map((part) => framesOf({ stack: part }));
+  const frames = stacks.find((each) => each.length > 0) ?? [];
+  const position = positionText(frames, formatFrame);
+  const origin = missingListenerText(stack, position, formatFrame);
+  return { headline: headline.trim(), position, origin, fields: headlineFields(headline.trim(), frames) };
+}
+
+function headlineFields(headline: string, stack: readonly NamedPosition[]): ErrorFields {
+  const [, errorClass, message = ''] = CLASS_AND_MESSAGE.exec(headline) ?? [];
+  return errorFields(errorClass, errorClass === undefined ? headline : message, stack);
 }
 
 /** Python prints the frames, innermost last, and then the error. Chained errors come before them. */
@@ -90,49 +103,67 @@ function pythonError(lines: readonly string[]): UncaughtError | undefined {
     .slice(start, end)
     .flatMap((line) => parsedPosition(PYTHON_FRAME, line) ?? [])
     .reverse();
-  const shown = frames.filter(({ file }) => !PYTHON_RUNTIME.test(file));
-  return { headline: rest[0]!, position: positionText(shown.length > 0 ? shown : frames, fullPosition) };
+  const own = frames.filter(({ file }) => !PYTHON_RUNTIME.test(file));
+  const [headline, shown] = [rest[0]!, own.length > 0 ? own : frames];
+  return { headline, position: positionText(shown, fullPosition), fields: headlineFields(headline, shown) };
 }
 
 /** Rust has the position in the headline. */
 function panicError(lines: readonly string[]): UncaughtError | undefined {
   const index = lines.findLastIndex((line) => PANIC.test(line));
   if (index < 0) return undefined;
-  const trace = lines.slice(index + 1);
-  return { headline: lines[index]!, isPanic: true, position: goPosition(trace) ?? javaPosition(trace) };
+  const [headline, trace] = [lines[index]!, lines.slice(index + 1)];
+  const [go, java] = [goFrames(trace), javaFrames(trace)];
+  const position =
+    positionText(go, fullPosition) ?? (java.map(({ text }) => text).join(', called from ') || undefined);
+  const fields = rustPanic(lines.slice(index)) ?? headlineFields(headline, [...go, ...java.slice(-1)]);
+  return { headline, isPanic: true, position, fields };
+}
+
+/** A panic of Rust ends with a note about backtraces, which is the same for all panics. */
+export function rustPanic(lines: readonly string[]): ErrorFields | undefined {
+  const index = lines.findLastIndex((line) => RUST_PANIC.test(line));
+  if (index < 0) return undefined;
+  const [, message = lines[index + 1] ?? '', file = '', line] = RUST_PANIC.exec(lines[index]!)!;
+  return errorFields('panic', message, [{ file, line: Number(line) }]);
 }
 
 /** The failing goroutine comes first. A frame has a line with its function, and then one with its file. */
-function goPosition(trace: readonly string[]): string | undefined {
+function goFrames(trace: readonly string[]): NamedPosition[] {
   const [start, end] = trace.flatMap((line, i) => (/^(goroutine \d|created by )/.test(line) ? i : []));
-  if (start === undefined) return undefined;
-  const frames = trace.slice(start, end).flatMap((line, i, lines) => {
+  if (start === undefined) return [];
+  return trace.slice(start, end).flatMap((line, i, lines) => {
     const root = /^[\w.-]+(?=\/)|^\w+/.exec(lines[i - 1] ?? '')?.[0] ?? '';
-    return GO_RUNTIME.has(root) ? [] : (parsedPosition(GO_FRAME, line) ?? []);
+    const position = GO_RUNTIME.has(root) ? undefined : parsedPosition(GO_FRAME, line);
+    return position === undefined ? [] : { ...position, name: lines[i - 1]?.replace(/\([^()]*\)$/, '') };
   });
-  return positionText(frames, fullPosition);
 }
 
-/** A Java frame does not name its JAR, so the user's code is taken to share the domain of `main`. */
-function javaPosition(trace: readonly string[]): string | undefined {
+/**
+ * The innermost frame, and the user's if that is another one. A Java frame does not name its JAR, so the
+ * user's code is taken to share the domain of `main`.
+ */
+function javaFrames(trace: readonly string[]): (NamedPosition & { readonly text: string })[] {
   const cause = trace.findIndex((line) => /^\s*(Caused by|Suppressed): /.test(line));
   const frames = trace.slice(0, cause < 0 ? undefined : cause).flatMap((line) => {
-    const [, method, source] = JAVA_FRAME.exec(line) ?? [];
+    const [, method, source = ''] = JAVA_FRAME.exec(line) ?? [];
     if (method === undefined || JAVA_RUNTIME.test(method)) return [];
     return {
-      method,
+      name: method,
+      file: source.replace(/:\d+$/, ''),
+      line: Number(source.split(':').at(-1)),
       text: `${method} (${source})`,
       domain: method.split('.').slice(0, -2).slice(0, 2).join(),
     };
   });
-  const main = frames.find(({ method }) => method.endsWith('.main'));
+  const main = frames.find(({ name }) => name.endsWith('.main'));
   const own = frames.findIndex(({ domain }) => domain === main?.domain);
-  return own > 0 ? `${frames[0]!.text}, called from ${frames[own]!.text}` : frames[0]?.text;
+  return frames.filter((_, i) => i === 0 || i === own);
 }
 
-function parsedPosition(pattern: RegExp, text: string): CodePosition | undefined {
-  const [, file, line] = pattern.exec(text) ?? [];
-  return file === undefined ? undefined : { file, line: Number(line) };
+function parsedPosition(pattern: RegExp, text: string): NamedPosition | undefined {
+  const [, file, line, name] = pattern.exec(text) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line), name };
 }
 
 function fullPosition({ file, line }: CodePosition): string {

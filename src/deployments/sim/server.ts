@@ -1,5 +1,6 @@
 /** One node of a server target in the simulator: prepares its data directory and runs its programs. */
 
+import { CrashError } from '../../core/crash.ts';
 import type { ExecProblem } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
@@ -16,7 +17,7 @@ import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
-import { crashReason, EXIT_LINES, exitCodeText, exitReason } from '../server/exit-reason.ts';
+import { crashReason, EXIT_LINES, exitCodeText, exitReason, serverCrash } from '../server/exit-reason.ts';
 import { thrownError } from '../server/uncaught-error.ts';
 import { requestedRuntime } from './fallback-obstacle.ts';
 import type { SimNode, SimNodeEvents } from './node-set.ts';
@@ -187,12 +188,11 @@ export class SimServer implements SimNode {
       this.#host.world.kill(this.#machine, { how: 'stopped', status });
       return;
     }
-    const reason =
-      'error' in exit ? crashReason(status, thrownError(exit)) : exitReason(status, this.#lastLines);
+    const error = 'error' in exit ? thrownError(exit) : undefined;
+    const reason = error === undefined ? exitReason(status, this.#lastLines) : crashReason(status, error);
     // As on a real deployment, no policy repeats a `prepare` command that has failed by itself.
     const isFinal = !this.#isPrepared && this.#host.world.isFaultFree;
     if (this.#machine.process !== null) this.#events.onExit(reason, exit.code !== 0, isFinal);
-    const error = new Error(reason);
-    throw Object.assign(error, { stack: Object(exit.error).stack ?? '' });
+    throw new CrashError(reason, serverCrash(exit, this.#lastLines, error), Object(exit.error).stack);
   }
 }

@@ -3,8 +3,9 @@ import type { GoneFailure } from '../../views/suite.ts';
 import { failureTitle } from '../../views/suite-failure.ts';
 import type { Frequency, NightStatus, SuiteNight, TrackedFailure } from '../../views/suite-history.ts';
 import { isCleanCommit } from './baseline.ts';
-import { type Identified, kindOf, sameAmong } from './failure-kind.ts';
+import { type Identified, isSameFailure, isSameKind, sameAmong } from './failure-kind.ts';
 import type { Finding, Origin, Retry } from './triage.ts';
+import { identityOf } from './unit.ts';
 
 export const NIGHTS_MAX = 30;
 const TRACKED_MAX = 200;
@@ -32,17 +33,17 @@ export function occurrencesOf(
   const rank = ({ needs, place }: Finding) => 2 * Number(needs === null) + Number(place === null);
   for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
     // A failure that tonight shows under its own signature is not available to a guess by the cell.
-    const isFree = ({ signature }: TrackedFailure) =>
-      signature === finding.signature || !findings.some((each) => each.signature === signature);
+    const isFree = (failure: TrackedFailure) =>
+      isSameFailure(failure, finding) || !findings.some((each) => isSameFailure(failure, each));
     const unclaimed = tracked.filter((each) => !occurrences.some(({ before }) => before === each));
     const before = sameAmong(unclaimed.filter(isFree), finding);
     // Without shrunk runs, cells that start to fail in the same night and the same way count as one failure.
     const isFellow = (each: Occurrence) =>
       [each, { before, needs: finding.needs }].every(
         (one) => one.before === undefined && one.needs === null,
-      ) && kindOf(each) === kindOf(finding);
+      ) && isSameKind(each, finding);
     const same =
-      before?.signature === finding.signature
+      before !== undefined && isSameFailure(before, finding)
         ? undefined
         : (sameAmong(occurrences, finding) ?? occurrences.find(isFellow));
     if (same !== undefined) {
@@ -50,7 +51,7 @@ export function occurrencesOf(
       if (!same.cells.includes(finding.cell)) same.cells.push(finding.cell);
       continue;
     }
-    const { subject, checker, type, reason } = finding;
+    const { subject, reason } = finding;
     const { signature, needs } = finding.needs === null ? (before ?? finding) : finding;
     const id = before?.id ?? (taken.has(finding.id) ? signature : finding.id);
     const cells = [...new Set([...(isOpen(before) ? before.cells : []), finding.cell])];
@@ -58,8 +59,7 @@ export function occurrencesOf(
     occurrences.push({
       id,
       subject,
-      checker,
-      type,
+      ...identityOf(finding),
       reason,
       signature,
       needs,

@@ -2,18 +2,21 @@
  * The identity of a failure. Its kind is what a single run shows. Its signature adds what the shrunk run
  * needs, which is the same under another seed, and usually differs for another bug.
  */
+
 import { createHash } from 'node:crypto';
-import type { Failure } from '../../core/reproduction.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { crashIdentity } from '../../core/crash.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { safePart } from '../../store/run-name.ts';
 import type { CheckerAnomaly } from '../../views/seed.ts';
 import type { FailureNeeds, TrackedFailure } from '../../views/suite-history.ts';
-import { isError, type UnitLine, type UnitResult } from './unit.ts';
+import { isRecordOf, legacyMarker } from './legacy-signature.ts';
+import { type AnomalyIdentity, identityOf, isError, type UnitLine, type UnitResult } from './unit.ts';
 
 const DIGEST_CHARS = 6;
 
 /** One way in which a run fails. */
-export interface Symptom extends Failure {
+export interface Symptom extends AnomalyIdentity {
   /** Names the target, the workload and the anomaly. Several failures may share it. */
   readonly id: string;
   readonly subject: string;
@@ -30,10 +33,11 @@ export function subjectOf({ target, workload, bug }: Scenario): string {
   return `${target} ${workload}${bug === null ? '' : ` with bug ${bug}`}`;
 }
 
-function symptomOf(scenario: Scenario, { checker, type }: Failure, reason: string): Symptom {
+function symptomOf(scenario: Scenario, anomaly: AnomalyIdentity, reason: string): Symptom {
   const { target, workload, bug } = scenario;
+  const { checker, type } = anomaly;
   const id = [target, workload, ...(bug === null ? [] : [bug]), checker, type].map(safePart).join('-');
-  return { id, subject: subjectOf(scenario), checker, type, reason };
+  return { id, subject: subjectOf(scenario), ...identityOf(anomaly), reason };
 }
 
 /** The most severe one. */
@@ -46,29 +50,55 @@ export function symptomsOf(scenario: Scenario, anomalies: readonly CheckerAnomal
 }
 
 export function kindOf(symptom: Symptom): string {
-  return JSON.stringify([symptom.subject, symptom.checker, symptom.type, markerOf(symptom)]);
+  return kindWith(symptom, markerOf(symptom));
 }
 
-/** All crashes have one anomaly type, and so do all assertions. Their text tells them apart. */
-export function markerOf({ checker, reason }: Symptom): string {
-  if (checker === 'assertions') return reason.replace(/ on \S+ at [\d.]+ s$/, '');
-  if (checker !== 'node-exits') return '';
-  // Without what changes with the seed or with an unrelated edit: node, time, position and values.
-  return reason
-    .replace(/^.*? at [\d.]+ s: /, '')
-    .replace(/, at .*/s, '')
-    .replace(/^(uncaught .* \(exit code \d+\)); .*/s, '$1')
-    .replaceAll(/"[^"]*"|[\w-]*\d[\w-]*/g, '_');
+function kindWith({ subject, checker, type }: Symptom, marker: string): string {
+  return JSON.stringify([subject, checker, type, marker]);
+}
+
+/**
+ * All crashes have one anomaly type, and so do all assertions. The marker tells them apart. That of an
+ * assertion has been exact since the first release, so it stays as it was.
+ */
+export function markerOf(symptom: Symptom): string {
+  return symptom.crash === undefined ? legacyMarker(symptom) : crashIdentity(symptom.crash);
+}
+
+/** Either symptom may come from a release that stored no crash. */
+export function isSameKind(a: Symptom, b: Symptom): boolean {
+  if ((a.crash === undefined) === (b.crash === undefined)) return kindOf(a) === kindOf(b);
+  return kindWith(a, '') === kindWith(b, '') && (a.crash === undefined ? isRecordOf(a, b) : isRecordOf(b, a));
+}
+
+/** Whether a stored list of kinds, of this release or an earlier one, has that of the symptom. */
+export function hasKind(kinds: readonly string[], symptom: Symptom): boolean {
+  return kinds.includes(kindOf(symptom)) || kinds.includes(kindWith(symptom, legacyMarker(symptom)));
 }
 
 /** Without a shrunk run, the cell stands for what the failure needs. */
 export function signatureOf(symptom: Symptom, needs: FailureNeeds | null, cell: string): string {
+  return signatureWith(symptom.id, kindOf(symptom), needs, cell);
+}
+
+/** The signature that releases up to 0.4.0 gave a shrunk failure. Several crashes may share it. */
+export function legacySignatureOf(failure: Signed): string {
+  const { signature, needs } = failure;
+  if (needs === null || failure.crash === undefined) return signature;
+  const legacy = signatureWith('', kindWith(failure, legacyMarker(failure)), needs, '');
+  return signature.slice(0, -DIGEST_CHARS) + legacy.slice(-DIGEST_CHARS);
+}
+
+/** The signature of a symptom that a known failure accounts for. That failure may have a legacy one. */
+export function signatureAs(known: Pick<Identified, 'signature' | 'needs'>, symptom: Symptom): string {
+  return symptom.crash && known.needs ? signatureOf(symptom, known.needs, '') : known.signature;
+}
+
+function signatureWith(id: string, kind: string, needs: FailureNeeds | null, cell: string): string {
   const words = needs === null ? ['unshrunk'] : needs.concurrency ? ['concurrency'] : needs.faults;
-  const digest = createHash('sha256').update(
-    JSON.stringify([kindOf(symptom), needs === null ? cell : words]),
-  );
+  const digest = createHash('sha256').update(JSON.stringify([kind, needs === null ? cell : words]));
   const name = safePart(words.join('-') || 'no-faults');
-  return `${symptom.id}-${name}-${digest.digest('hex').slice(0, DIGEST_CHARS)}`;
+  return `${id}-${name}-${digest.digest('hex').slice(0, DIGEST_CHARS)}`;
 }
 
 /** Whether the text has the form of the signature of a shrunk failure. */
@@ -89,6 +119,15 @@ export interface Identified extends Symptom {
   readonly isUnexplained?: boolean;
 }
 
+export type Signed = Symptom & Pick<Identified, 'signature' | 'needs'>;
+
+/** The signatures are equal, or would be if no earlier release had made one of them. */
+export function isSameFailure(earlier: Signed, found: Signed): boolean {
+  if (earlier.signature === found.signature) return true;
+  const hasSameNeeds = found.needs !== null && isDeepStrictEqual(earlier.needs, found.needs);
+  return found.crash !== undefined && hasSameNeeds && isSameKind(earlier, found);
+}
+
 /** The same failure among earlier ones. If either was not shrunk, it must be in the same cell. */
 export function sameAmong<T extends Symptom & Pick<TrackedFailure, 'signature' | 'needs' | 'cells'>>(
   earlier: readonly T[],
@@ -97,6 +136,6 @@ export function sameAmong<T extends Symptom & Pick<TrackedFailure, 'signature' |
   const maySame = (each: T) =>
     (each.needs === null || (found.needs === null && !found.isUnexplained)) &&
     each.cells.includes(found.cell) &&
-    kindOf(each) === kindOf(found);
-  return earlier.find(({ signature }) => signature === found.signature) ?? earlier.find(maySame);
+    isSameKind(each, found);
+  return earlier.find((each) => isSameFailure(each, found)) ?? earlier.find(maySame);
 }

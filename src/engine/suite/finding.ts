@@ -15,6 +15,7 @@ import { pluginsOf, reproductionOf, shrinkAndRecord } from '../shrink.ts';
 import { descriptionOf } from './description.ts';
 import {
   type InvalidLine,
+  isSameKind,
   kindOf,
   type Symptom,
   signatureOf,
@@ -83,7 +84,7 @@ export async function storeSighting(
   );
   if (context.signal.aborted) removeRun(recorded.dir);
   const symptoms = symptomsOf(lead.scenario, recorded.seed.anomalies);
-  const symptom = symptoms.find((each) => kindOf(each) === kindOf(sighting.symptom)) ?? sighting.symptom;
+  const symptom = symptoms.find((each) => isSameKind(each, sighting.symptom)) ?? sighting.symptom;
   const { checker, type } = symptom;
   const finding = {
     ...symptom,
@@ -133,12 +134,13 @@ export async function shrunkFinding(
     const shrink = { isMinimal, nemeses: smallest.scenario.nemeses, needs };
     const symptoms = symptomsOf(smallest.scenario, anomaliesOf(run.result.results));
     // A seed can meet two bugs. The signature names the one that is left after shrinking, and so must this.
-    const { reason } = symptoms.find((each) => kindOf(each) === kindOf(finding)) ?? finding;
+    const { reason, crash } = symptoms.find((each) => isSameKind(each, finding)) ?? finding;
     // The description of the first run does not fit the report of the shrunk one.
     const { headline: _, conclusion: __, ...undescribed } = finding;
     return {
       ...undescribed,
       reason,
+      ...(crash && { crash }),
       ...(await descriptionOf({ dir: run.dir, failure: smallest.failure, shrunk: shrinking }, context)),
       ...(await identify(finding, { shrink, ...causesFor(finding, () => smallest, workbench, context) })),
       shrunk: await shrunkView({ smallest, run, file }, store, context),

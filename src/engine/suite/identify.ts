@@ -1,6 +1,6 @@
 /** Decides which failure a run shows, however far its shrink got. */
 import type { FailureNeeds } from '../../views/suite-history.ts';
-import { type Identified, kindOf, signatureOf } from './failure-kind.ts';
+import { type Identified, isSameKind, signatureAs, signatureOf } from './failure-kind.ts';
 import type { Cause } from './needs.ts';
 
 export interface ShrinkResult {
@@ -28,8 +28,8 @@ export async function identify(
     const needs = await shrink.needs();
     return { signature: signatureOf(found, needs, found.cell), needs };
   }
-  const candidates = causes.filter((each) => kindOf(each) === kindOf(found));
+  const candidates = causes.filter((each) => isSameKind(each, found));
   const cause = candidates.length === 0 ? undefined : await causeAmong(candidates);
-  if (cause !== undefined) return { signature: cause.signature, needs: cause.needs };
+  if (cause !== undefined) return { signature: signatureAs(cause, found), needs: cause.needs };
   return { signature: signatureOf(found, null, found.cell), needs: null, isUnexplained: true };
 }

@@ -13,7 +13,7 @@ import type { FailureNeeds } from '../../views/suite-history.ts';
 import type { Context } from '../context.ts';
 import { nemesesOf } from '../recheck.ts';
 import { withUsedNemeses } from '../shrink.ts';
-import { kindOf, markerOf, type Symptom, symptomsOf } from './failure-kind.ts';
+import { hasKind, isSameKind, markerOf, type Symptom, symptomsOf } from './failure-kind.ts';
 import type { Finding } from './triage.ts';
 
 /** Pauses between operations that are to run one at a time, as multiples of the longest latency. */
@@ -71,7 +71,7 @@ export async function attribute(
     scenario,
     anomalies.filter((each) => !isLiveness(each)),
   );
-  const candidates = known.filter((each) => first !== undefined && kindOf(each) === kindOf(first));
+  const candidates = known.filter((each) => first !== undefined && isSameKind(each, first));
   if (first === undefined || candidates.length === 0) return { cause: undefined, rest: lead };
 
   const whole = planOfRun(outcome, scenario);
@@ -87,7 +87,7 @@ export async function attribute(
   const fails = async (plan: Plan) => {
     if (plan === whole) return true;
     const { results } = await run({ scenario, plan, catalog, signal });
-    return symptomsOf(scenario, anomaliesOf(results)).some((each) => kindOf(each) === kindOf(first));
+    return symptomsOf(scenario, anomaliesOf(results)).some((each) => isSameKind(each, first));
   };
 
   const needs = candidates.map((each) => each.needs!);
@@ -110,7 +110,7 @@ export async function attribute(
 /** One bug often causes several anomaly types of one checker. */
 function isSeparate(symptom: Symptom, first: Symptom, known: readonly Cause[]): boolean {
   if (symptom.checker === first.checker && markerOf(symptom) === '') return false;
-  return !known.some((each) => [kindOf(each), ...(each.kinds ?? [])].includes(kindOf(symptom)));
+  return !known.some((each) => isSameKind(each, symptom) || hasKind(each.kinds ?? [], symptom));
 }
 
 /** Start and end of each client operation, in the order of their starts. */

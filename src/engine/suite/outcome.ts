@@ -45,11 +45,19 @@ import {
 } from './failure-history.ts';
 import { isInvalid } from './failure-kind.ts';
 import { bareFinding } from './finding.ts';
-import { acknowledgementOf, inForce, KNOWN_SEEDS_MAX, unacknowledgedNote, withLapse } from './known.ts';
+import {
+  acknowledgementOf,
+  inForce,
+  KNOWN_SEEDS_MAX,
+  legacySignatureNote,
+  unacknowledgedNote,
+  withExactSignatures,
+  withLapse,
+} from './known.ts';
 import { propertiesOf } from './properties.ts';
 import type { FailureRecord } from './suite-store.ts';
 import type { Finding } from './triage.ts';
-import { isError, keyOf, type UnitError, type UnitLine } from './unit.ts';
+import { identityOf, isError, keyOf, type UnitError, type UnitLine } from './unit.ts';
 
 const NOT_STORED = 'the suite was interrupted before it could store and shrink this run; --resume does both';
 
@@ -74,14 +82,16 @@ export interface Circumstances {
 
 export function outcomeOf(given: SuiteResults, circumstances: Circumstances): SuiteOutcome {
   const { previous, records, errors, interrupted, isExplored = false, failFast = true } = circumstances;
-  const { acknowledged: written = [] } = given.head;
-  const head = { ...given.head, acknowledged: inForce(written, previous?.history.failures ?? []) };
+  const earlier = previous?.history.failures ?? [];
+  const investigated = [...given.triage.findings, ...(given.triage.provisional ?? [])];
+  const written = withExactSignatures(given.head.acknowledged ?? [], earlier, investigated);
+  const head = { ...given.head, acknowledged: inForce(written, earlier) };
   const stored = { head, dir: given.dir, lines: given.lines, triage: given.triage };
   const verdicts = cellVerdicts(stored, interrupted && !isExplored);
   const all = verdicts.flatMap((each) => each.lines);
   const results = resultsIn(all);
   const findings = findingsOf(stored, all, records);
-  const found = occurrencesOf(findings, previous?.history.failures ?? []);
+  const found = occurrencesOf(findings, earlier);
   // Another suite, such as the nightly one for a pull request, only tells which failures are known.
   const own = previous?.name === head.name ? previous.history : { nights: [], failures: [], properties: [] };
   const tonight: Tonight = {
@@ -214,16 +224,17 @@ function failureOf(
   interrupted: boolean,
 ): SuiteFailure {
   const { findings, before, wronglyFixedIn, resemblesFixedIn } = occurrence;
-  const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
+  const { id, subject, signature, needs, since, lastGreen, lastPassed } = tracked;
   const { reason, headline, conclusion, report, shrunk } = findings[0]!;
   const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
-  const ownNote = [...new Set([findings[0]!.note, ...notes])].filter(Boolean).join('; ');
+  const legacyNote = legacySignatureNote(findings[0]!, stored.head.acknowledged ?? []);
+  const ownNote = [...new Set([findings[0]!.note, ...notes, legacyNote])].filter(Boolean).join('; ');
   const note = ownNote || (interrupted && report === null ? NOT_STORED : null);
   const cells = [...new Set(findings.flatMap(({ cell, place }) => (place === null ? [] : cell)))];
   const reasons = findings.map((each) => acknowledgementOf(each, stored.head.acknowledged));
   const origin = stored.triage.origins.find((each) => each.signature === signature);
   const failure = {
-    ...{ id, signature, subject, checker, type, needs, reason },
+    ...{ id, signature, subject, ...identityOf(tracked), needs, reason },
     ...(headline !== undefined && { headline }),
     ...(conclusion !== undefined && { conclusion }),
     ...{ reproduce: commandOf(findings[0]!, stored), cells, report, shrunk, note, since },

@@ -21,7 +21,7 @@ import { swarm } from '../seeds/swarm.ts';
 import type { Baseline } from './baseline.ts';
 import { descriptionOf } from './description.ts';
 import { isOpen } from './failure-history.ts';
-import { kindOf, sameAmong, signatureOf, symptomsOf } from './failure-kind.ts';
+import { isSameKind, sameAmong, signatureAs, signatureOf, symptomsOf } from './failure-kind.ts';
 import { keptRun, shrunkFinding, shrunkView, storeSighting, type Workbench } from './finding.ts';
 import { isOf } from './shard.ts';
 import { SUITE_FILES } from './suite-store.ts';
@@ -136,7 +136,7 @@ async function findingOf(
 ): Promise<Finding> {
   const { store } = request;
   const symptoms = symptomsOf(shown.scenario, anomaliesOf(outcome.results));
-  const own = symptoms.find((each) => kindOf(each) === kindOf(failure));
+  const own = symptoms.find((each) => isSameKind(each, failure));
   const symptom = own ?? symptoms[0]!;
   const [{ plan }, { checker, type }] = [shown, symptom];
   const isExact = own !== undefined && now.runs === 0;
@@ -152,12 +152,12 @@ async function findingOf(
   const name = path.posix.join(SUITE_FILES.runs, `${failure.signature}.json`);
   const file = smallest && store.write(name, reproductionText(smallest));
   const lead = { ...shown, scenario: { ...shown.scenario, ...(file && { file: displayPath(file) }) } };
-  const { signature, needs } = failure;
+  const [signature, needs] = [own ? signatureAs(failure, own) : failure.signature, failure.needs];
   const isSame = isExact && isOpen(failure) && needs !== null;
   const provisional = {
     ...symptom,
     ...(isSame ? { signature, needs } : { signature: signatureOf(symptom, null, cell), needs: null }),
-    ...{ cell, place: null, retryOf: signature, report: null, shrunk: null, note: null, kinds: [] },
+    ...{ cell, place: null, retryOf: failure.signature, report: null, shrunk: null, note: null, kinds: [] },
     ...(file && { file: name }),
     reproduce: reproduceCommand(lead.scenario),
     run: keptRun({ ...lead, failure: { checker, type } }),

@@ -5,6 +5,7 @@ import { REWRITE_STEPS } from '../../core/file-calls.ts';
 import { SUITE_SHARDS_MAX } from '../../core/limits.ts';
 import { finiteNumber, inRange, integerFrom } from '../../core/schema.ts';
 import {
+  ANOMALY_IDENTITY,
   causes,
   EGRESS_EVIDENCE,
   PLAN_FORMAT,
@@ -52,6 +53,7 @@ const failure = {
   checker: string,
   type: string,
   reason: string,
+  ...ANOMALY_IDENTITY,
   headline: v.optional(string),
   conclusion: v.optional(strings),
   reproduce: string,
@@ -87,6 +89,7 @@ const history = v.object({
         reason: string,
       },
       ...{ firstSeen: night, lastSeen: night, since: string, fixedIn: v.nullable(night), relapses: count },
+      ...ANOMALY_IDENTITY,
       headline: v.optional(string),
       resemblesFixedIn: v.optional(night),
       lapsedReason: v.optional(string),
@@ -164,7 +167,7 @@ const resultLine = v.pipe(
     ...RECOVERY_NOTES,
     causes,
     reproduce: string,
-    anomalies: v.array(v.object({ checker: string, type: string })),
+    anomalies: v.array(v.object({ checker: string, type: string, ...ANOMALY_IDENTITY })),
     counts: v.object({ ok: count, fail: count, info: count }),
     probes: v.optional(v.object({ ok: count, fail: count, info: count })),
     durationMs: number,

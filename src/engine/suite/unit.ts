@@ -6,7 +6,9 @@
 import path from 'node:path';
 import { messageOf } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
+import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import type { Anomaly } from '../../core/verdict/verdict.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { FaultCoverage, SeedCoverage } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
@@ -44,9 +46,16 @@ export interface Unit {
   readonly spec?: SeedSpec;
 }
 
-/** What is stored of a seed; of its anomalies, only the kinds. */
+/** What tells an anomaly from others. Releases up to 0.4.0 stored only its checker and its type. */
+export type AnomalyIdentity = Failure & Pick<Anomaly, 'crash' | 'assertion'>;
+
+export function identityOf({ checker, type, crash, assertion }: AnomalyIdentity): AnomalyIdentity {
+  return { checker, type, ...(crash && { crash }), ...(assertion !== undefined && { assertion }) };
+}
+
+/** What is stored of a seed; of its anomalies, only the identity of the first of each type. */
 export type UnitResult = Omit<SeedResult, 'anomalies'> & {
-  readonly anomalies: readonly { readonly checker: string; readonly type: string }[];
+  readonly anomalies: readonly AnomalyIdentity[];
   readonly wallMs: number;
   /** Name of its run directory, if it was stored as it ran. */
   readonly run?: string;
@@ -105,13 +114,16 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
     };
   const { wallMs, run } = outcome;
   const { coverage, ...result } = outcome.result;
-  const kinds = result.anomalies.map(({ checker, type }) => JSON.stringify({ checker, type }));
+  const firsts = result.anomalies.filter(
+    (each, i, all) =>
+      i === all.findIndex(({ checker, type }) => checker === each.checker && type === each.type),
+  );
   return {
     cell,
     place,
     ...result,
     reasons: result.reasons.slice(0, REASONS_MAX),
-    anomalies: [...new Set(kinds)].map((kind) => JSON.parse(kind)),
+    anomalies: firsts.map(identityOf),
     wallMs: Math.round(wallMs),
     ...(coverage && storedCoverage(coverage)),
     ...(run && { run: path.basename(run.dir) }),

@@ -81,7 +81,7 @@ describe('the bridge to a node', () => {
   ])('explains an exit after a message of %i characters only if that is long', (length, expected) => {
     const { bridge, exit, violations } = start();
     bridge.onMessage('n1', Message.of('n1', 'n0', { type: 'x'.repeat(length) }));
-    exit('with code 1');
+    exit({ code: 1, signal: null });
     expect(violations).toEqual([expect.stringMatching(expected)]);
   });
 

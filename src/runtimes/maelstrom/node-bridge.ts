@@ -3,9 +3,11 @@
  * input, sends what the program prints, and performs the `init` handshake. It works the same for a real
  * process and a simulated one.
  */
+
 import type { NodeId } from '../../core/node.ts';
 import { clipped } from '../../core/wording.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
+import type { ExitStatus } from '../../sim/kernel/signals.ts';
 import { type JsonObject, parseTyped } from '../../target/maelstrom/json.ts';
 import { isClient, Message, SETUP } from '../../target/maelstrom/message.ts';
 import { LineBuffer } from './line-buffer.ts';
@@ -27,8 +29,8 @@ const GO_LINE_BYTES_MAX = 64 * 1024;
 
 export interface ProgramEvents {
   onStdout(text: string): void;
-  /** The program ended by itself: `with exit code 1`. */
-  onExit(how: string): void;
+  /** The program ended by itself. */
+  onExit(exit: ExitStatus): void;
 }
 
 export type ViolationType = 'node-exit' | 'malformed-message' | 'unknown-address' | 'no-init' | 'flood';
@@ -42,9 +44,9 @@ export interface ProgramHost {
   onReady(): void;
   /**
    * Ends the run. `what` continues a sentence that starts with the node's name. `isSilent`: the node has
-   * printed nothing wrong, and may only be slow.
+   * printed nothing wrong, and may only be slow. `exit` is set for `node-exit`.
    */
-  onViolation(type: ViolationType, what: string, isSilent: boolean): void;
+  onViolation(type: ViolationType, what: string, isSilent: boolean, exit?: ExitStatus): void;
 }
 
 export interface BridgeEnv extends Env<Message> {
@@ -80,7 +82,10 @@ export class NodeBridge implements NodeProgram<Message> {
   onStart(): void {
     this.#write = this.#env.host.launch({
       onStdout: (text) => this.#onStdout(text),
-      onExit: (how) => this.#fail('node-exit', `exited ${how}${this.#longLineHint()}`),
+      onExit: (exit) => {
+        const how = exit.signal === null ? `with code ${exit.code}` : `on ${exit.signal}`;
+        this.#fail('node-exit', `exited ${how}${this.#longLineHint()}`, false, exit);
+      },
     });
     this.#continueHandshake();
   }
@@ -196,8 +201,8 @@ export class NodeBridge implements NodeProgram<Message> {
     );
   }
 
-  #fail(type: ViolationType, what: string, isSilent = false): void {
-    if (!this.#hasFailed) this.#env.host.onViolation(type, what, isSilent);
+  #fail(type: ViolationType, what: string, isSilent = false, exit?: ExitStatus): void {
+    if (!this.#hasFailed) this.#env.host.onViolation(type, what, isSilent, exit);
     this.#hasFailed = true;
   }
 }

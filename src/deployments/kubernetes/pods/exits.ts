@@ -27,8 +27,7 @@ export interface ContainerExitsOptions {
 
 export interface Exit {
   readonly reason: string;
-  /** The exit code is 0. */
-  readonly isClean: boolean;
+  readonly exitCode: number;
   /** No fault has caused it. */
   readonly isCrash: boolean;
 }
@@ -84,7 +83,7 @@ export class ContainerExits {
     const key = `${pod.metadata.uid}/${container}`;
     if (!isCrash) this.#faultCounts.set(key, (this.#faultCounts.get(key) ?? 0) + 1);
     const cause = probe === undefined ? '' : `, after its ${probe.kind} probe had failed`;
-    return { reason: `${exitText(exit)}${where}${cause}`, isClean: exit.exitCode === 0, isCrash };
+    return { reason: `${exitText(exit)}${where}${cause}`, exitCode: exit.exitCode, isCrash };
   }
 
   /** The probe for which the kubelet has stopped the container, if it has. */

@@ -1,4 +1,5 @@
 /** Collects the logs of the user's containers, by node or Job, across restarts and replacements. */
+import type { Crash } from '../../../core/crash.ts';
 import { LastLines } from '../../project/last-lines.ts';
 import type { RunNamespace } from '../namespace.ts';
 import type { Pod } from '../objects.ts';
@@ -63,6 +64,11 @@ export class PodLogs {
     const isBehind = (each: Followed): boolean => each.source === source && each.log.isBehind;
     await until(() => ![...this.#followed.values()].some(isBehind), this.#namespace.signal, CATCH_UP_MS);
     return (this.#lastLines.get(source) ?? new LastLines()).text;
+  }
+
+  /** Call it after `lastLines`, which waits for the log. */
+  crash(source: string, exitCode: number): Crash {
+    return (this.#lastLines.get(source) ?? new LastLines()).crash(exitCode);
   }
 
   /** Reads the rest of each log. */

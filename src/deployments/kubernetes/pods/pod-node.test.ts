@@ -21,7 +21,7 @@ function stage(container = {}, spec = {}) {
   const node = new PodNode({
     ...{ id: 'db-0', placement: pods.slots, exits, signal: new AbortController().signal },
     agents: { kill, pause: async () => 7, resume: async () => 7 },
-    logs: { lastLines: async () => 'LOG' },
+    logs: { lastLines: async () => 'LOG', crash: (_, exitCode) => ({ exitCode }) },
     rollouts: { viewOf: () => ({}), stallOf: () => undefined },
     events: {
       ...{ onLog() {}, onFailure, onSpared: () => seen.spared++, onUnready: () => seen.unready++ },

@@ -35,7 +35,7 @@ export interface PodNodeOptions {
   readonly placement: Pick<Placement, 'podsOf'>;
   readonly agents: Pick<PodAgents, 'kill' | 'pause' | 'resume'>;
   readonly exits: ContainerExits;
-  readonly logs: Pick<PodLogs, 'lastLines'>;
+  readonly logs: Pick<PodLogs, 'lastLines' | 'crash'>;
   readonly rollouts: Pick<Rollouts, 'viewOf' | 'stallOf'>;
   readonly events: BackendEvents;
   /** Set if its ports are probed in place of a readiness probe. */
@@ -181,14 +181,14 @@ export class PodNode implements ManagedNode {
     this.#logged.set(uid, name);
   }
 
-  async #report({ reason, isClean, isCrash }: Exit, pod: Pod, isTested: boolean): Promise<void> {
+  async #report({ reason, exitCode, isCrash }: Exit, pod: Pod, isTested: boolean): Promise<void> {
     const { events, logs } = this.#options;
     const { restartPolicy = 'Always' } = pod.spec;
     const restart = restartPolicy === 'Always' ? 'always' : restartPolicy === 'Never' ? 'no' : 'on-failure';
-    const outcome = exitOutcome(POD_ROLE, { isClean, restart });
+    const outcome = exitOutcome(POD_ROLE, { isClean: exitCode === 0, restart });
     if (!isCrash || !isTested || outcome === 'finished') return this.#log('container-exited', { reason });
     const described = `${reason}; ${await logs.lastLines(this.id)}`;
-    if (outcome === 'stays-down') events.onUnaskedExit(this.id, described);
+    if (outcome === 'stays-down') events.onUnaskedExit(this.id, described, logs.crash(this.id, exitCode));
     else events.onRestart(this.id, described);
   }
 

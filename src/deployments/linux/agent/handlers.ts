@@ -125,7 +125,7 @@ export class AgentHandlers {
       },
       onRole: (role) => this.#sendToControl({ role }),
       onLog: (log) => this.#sendToControl({ log }),
-      onUnaskedExit: (broke, isClean) => this.#sendToControl({ broke, isClean }),
+      onUnaskedExit: (broke, crash) => this.#sendToControl({ broke, crash }),
     });
   }
 

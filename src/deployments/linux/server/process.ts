@@ -5,6 +5,7 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { connect } from 'node:net';
+import type { Crash } from '../../../core/crash.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import {
   CLEAN_EXIT_HINT,
@@ -12,6 +13,7 @@ import {
   exitCodeText,
   exitReason,
   lastLogLines,
+  serverCrash,
 } from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
 import { AssertionFiles, assertionEnvironment } from '../assertion-files.ts';
@@ -97,6 +99,10 @@ export class ServerProcess implements Incarnation {
 
   exitReason(status: string): string {
     return exitReason(status, this.#lastLines);
+  }
+
+  crash(exit: ProcessExit): Crash {
+    return serverCrash(exit, this.#lastLines);
   }
 
   signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {

@@ -1,5 +1,7 @@
 /** One replica of a service across its incarnations: a node, or a job. */
+
 import type { NodeView } from '../../../core/context.ts';
+import { CrashError } from '../../../core/crash.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CommandIo, ProgramExit, RunningCommand } from '../../../runtimes/program-runtime.ts';
 import type { Process } from '../../../sim/process.ts';
@@ -8,7 +10,7 @@ import { jobHint, type ServiceRole } from '../../compose/service-roles.ts';
 import type { StopRequest } from '../../deploys/stops.ts';
 import { statusOf } from '../../deploys/stops.ts';
 import { exitOutcome } from '../../project/exits.ts';
-import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
+import { EXIT_LINES, exitReason, lastLogLines, serverCrash } from '../../server/exit-reason.ts';
 import type { SimNode, SimNodeEvents } from '../node-set.ts';
 import { logOutput } from '../program-output.ts';
 import { type ContainerHost, SimContainer } from './container.ts';
@@ -123,6 +125,7 @@ export class SimService implements SimNode {
     if (machine.process !== null) this.events.onExit(reason, isFailure, ++this.#exitCount > plan.restartsMax);
     if (plan.replica.isJob) this.#world.kill(machine);
     // The world ends a process whose event throws, and records the message as the reason.
-    else throw Object.assign(new Error(reason), { stack: '' });
+    else
+      throw new CrashError(reason, { ...serverCrash(exit, this.#lastLines), service: plan.replica.service });
   }
 }
