@@ -13,6 +13,7 @@ import {
   type History,
   isFromState,
   isRefusal,
+  isUnsent,
   NONE,
   responseKind,
   TRAITS,
@@ -90,8 +91,8 @@ function talliesOf(history: History): Map<string, Tally> {
     byF.set(f, own);
     const error = completion === NONE ? undefined : history.errorAt(completion);
     const response = responseKind(outcome, error);
-    // The client chose not to send such an operation.
-    if (outcome === 'fail' && response === 'abandoned') return;
+    // The client chose not to send such an operation, or sent too many.
+    if (isUnsent(error)) return;
     own.requested++;
     if (outcome === 'ok') own.succeeded++;
     else if (isFromState(response)) own.conditional.push(index);

@@ -63,7 +63,10 @@ export function clientErrors(options: ClientErrorsOptions = {}): Checker {
     isAuxiliary: true,
     ...configurable(clientErrors, options),
     check: (history, context) =>
-      withPartialResponses(check(history, context, { strict, recoveryMs }), history),
+      withUnawaitedWrites(
+        withPartialResponses(check(history, context, { strict, recoveryMs }), history),
+        history,
+      ),
   };
 }
 
@@ -235,6 +238,22 @@ function withPartialResponses(result: CheckResult, history: History): CheckResul
     summary,
     stats: { ...result.stats, errors: others + partial.length },
   };
+}
+
+/** A write that the system only accepted is no error, but no checker can tell whether it was lost. */
+function withUnawaitedWrites(result: CheckResult, history: History): CheckResult {
+  const functions = new Set<string>();
+  let cause: string | undefined;
+  eachClientOp(history, ({ index, completion }) => {
+    if (completion === NONE || history.errorAt(completion) !== 'accepted') return;
+    functions.add(history.fAt(index));
+    cause ??= history.messageAt(completion);
+  });
+  if (functions.size === 0) return result;
+  const warning =
+    `the loss of some operations (${[...functions].sort().join(', ')}) would go unnoticed: ` +
+    (cause ?? 'the client did not wait for their results');
+  return { ...result, warnings: [...(result.warnings ?? []), warning] };
 }
 
 function toleranceText(errors: number, unexpected: number): string {

@@ -27,7 +27,7 @@ import {
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { type Replacement, replacementsIn } from './lib/dropped-requests.ts';
+import { isAnswered, type Replacement, replacementsIn } from './lib/dropped-requests.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
@@ -280,7 +280,7 @@ function describeLoss(history: History, op: ClientOp): string {
 /** A definite failure is a response. A client that gave up while the node was draining has lost nothing. */
 function isLost(history: History, op: ClientOp, { endMs }: Stop): boolean {
   const error = history.errorAt(op.completion);
-  if (op.outcome !== 'info' || error === 'run-ended') return false;
+  if (op.outcome !== 'info' || error === 'run-ended' || isAnswered(error)) return false;
   const { fromMs, untilMs } = spanOf(history, op);
   // A last response needs time to arrive, so a timeout counts only if the node was gone for half of it.
   return error !== 'timeout' || endMs < (fromMs + untilMs) / 2;

@@ -110,9 +110,10 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
 function tally(history: History, withinS: number) {
   let [count, okCount, firstFailure] = [0, 0, -1];
   let endNs: number | undefined;
-  eachClientOp(history, ({ index, outcome }) => {
+  eachClientOp(history, ({ index, completion, outcome }) => {
     endNs ??= history.timeNsAt(index) + withinS * 1e9;
     if (history.timeNsAt(index) > endNs) return;
+    if (completion >= 0 && history.errorAt(completion) === 'rate-limited') return;
     count++;
     if (outcome === 'ok') okCount++;
     else if (firstFailure < 0) firstFailure = index;

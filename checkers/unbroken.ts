@@ -11,8 +11,8 @@ import {
   configurable,
   type Examined,
   type History,
+  isUnsent,
   NONE,
-  responseKind,
   TRAITS,
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
@@ -66,8 +66,8 @@ function check(history: History, { faults }: CheckContext, options: UnbrokenOpti
   const findings = new Findings();
   const stats = { judged: 0, excused: 0 };
   eachClientOp(history, (op) => {
-    // The client chose not to send such an operation.
-    if (op.outcome === 'fail' && responseKind('fail', history.errorAt(op.completion)) === 'abandoned') return;
+    // The client chose not to send such an operation, or sent too many.
+    if (op.completion >= 0 && isUnsent(history.errorAt(op.completion))) return;
     const span = spanOf(history, op);
     if (span.fromMs < graceMs || others.some((fault) => overlapsFault(fault, span, graceMs))) stats.excused++;
     else {

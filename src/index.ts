@@ -60,6 +60,7 @@ export {
   isFromState,
   isRefusal,
   isRejection,
+  isUnsent,
   messageOf,
   OPERATION_ERRORS,
   type OperationError,
@@ -211,7 +212,7 @@ export {
 export { Liveness } from './core/liveness/liveness.ts';
 export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from './core/liveness/outages.ts';
 export { PERIOD_BEGINNINGS, type QuietPeriod, withoutAbandoned } from './core/liveness/periods.ts';
-export { type ClientRequest, isServed, showsProgress } from './core/liveness/requests.ts';
+export { type ClientRequest, isServed, rateLimiting, showsProgress } from './core/liveness/requests.ts';
 export { parseLogEvent } from './core/log-event.ts';
 export { CLIENT_LOG } from './core/log-line.ts';
 export { lastMessages } from './core/log-messages.ts';

@@ -22,6 +22,7 @@ import {
   outageExcuse,
   PERIOD_BEGINNINGS,
   type QuietPeriod,
+  rateLimiting,
   seconds,
   seemsHung,
   showsProgress,
@@ -35,6 +36,7 @@ import { counted, msOf, unhealed } from '../lib/wording.ts';
 import { recoveryAnomaly, stallAnomaly } from './anomalies.ts';
 
 const NAME = 'availability';
+const RATE_LIMIT_ADVICE = 'raise the limit for the test, or lower --rate';
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {
@@ -81,7 +83,7 @@ interface Limits {
   readonly createdBy: string | undefined;
 }
 
-type Finding = Pick<CheckResult, 'valid' | 'summary' | 'anomalies' | 'excuse'>;
+type Finding = Pick<CheckResult, 'valid' | 'summary' | 'anomalies' | 'excuse' | 'warnings'>;
 
 function check(history: History, context: CheckContext, limits: Limits): CheckResult {
   const liveness = new Liveness(history, context.faults);
@@ -96,8 +98,24 @@ function check(history: History, context: CheckContext, limits: Limits): CheckRe
   const recoveryMsMax = known.length > 0 ? Math.max(...known) : null;
   const stats = { boundMs: limits.boundMs, recoveryMsMax, recovered };
   const examined: Examined = { count: liveness.requests.length, unit: 'client operations' };
-  const result = withExamined({ checker: NAME, ...analyze(liveness, context, limits), stats }, examined);
+  const finding = withRateLimit(analyze(liveness, context, limits), history);
+  const result = withExamined({ checker: NAME, ...finding, stats }, examined);
   return result.excuse === undefined ? result : withSlowStart(result);
+}
+
+/** A rate limit is the load's own excess. It proves no outage, and it may keep a run from proving anything. */
+function withRateLimit(finding: Finding, history: History): Finding {
+  const limiting = rateLimiting(history);
+  if (limiting === undefined || finding.valid === false) return finding;
+  const excess =
+    `the system's rate limit turned away ${counted(limiting.count, 'operation')} ` +
+    `from ${seconds(limiting.firstNs)} on; ${RATE_LIMIT_ADVICE}`;
+  if (finding.valid === 'unknown') return { ...finding, summary: `${finding.summary}; ${excess}` };
+  if (limiting.lastsToEnd) return unknown(excess);
+  return {
+    ...finding,
+    warnings: [`the system's rate limit turned away some operations; ${RATE_LIMIT_ADVICE}`],
+  };
 }
 
 function analyze(
@@ -166,6 +184,7 @@ function recoveryFinding(
   }
   if (excuse === 'not-due')
     return unknown(`the history ends ${seconds(endNs - beginNs)} after ${after}, before a response was due`);
+  if (excuse === 'rate-limited') return unknown(`no response was seen within the bound after ${after}`);
   if (excuse === 'too-few-requests') {
     const window = `in the ${seconds(boundNs)} after ${after}`;
     if (requests[0]!.invokedNs > beginNs + boundNs) return unknown(`no operation was invoked ${window}`);

@@ -2,7 +2,7 @@
  * The requests that failed while Kubernetes replaced pods behind the clients' Service. The Service exists to
  * hide that from clients, so it does not matter which pod a request reached, or whether any did.
  */
-import { type FaultRecord, type History, NONE } from '../../src/index.ts';
+import { type FaultRecord, type History, isUnsent, NONE, responseKind } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from './client-ops.ts';
 import { overlapsFault, spanOf } from './fault-overlap.ts';
 
@@ -37,9 +37,15 @@ export function replacementsIn(
     if (replacement === undefined) return;
     replacement.requests++;
     // Any other definite failure is a response.
-    if (op.outcome === 'info' || error === 'connection-refused') replacement.dropped.push({ ...op });
+    if ((op.outcome === 'info' && !isAnswered(error)) || error === 'connection-refused')
+      replacement.dropped.push({ ...op });
   });
   return all;
+}
+
+/** A response such as 202 or 429 may leave the outcome unknown, but its request was not lost. */
+export function isAnswered(error: string | undefined): boolean {
+  return responseKind('info', error) === 'served' || isUnsent(error);
 }
 
 /**

@@ -124,15 +124,40 @@ export function operationsByResource(history: History): Map<string, Operations> 
     const error = outcome === 'fail' ? history.errorAt(completion) : undefined;
     const id = typeof response?.id === 'string' ? response.id : undefined;
     const isFinal = f === 'read' && (hasLoadEnded || request.isFinal === true);
-    const ifMatch = outcome === 'ok' && f === 'update' ? response!.ifMatch : undefined;
+    const doubt = outcome === 'info' && completion >= 0 ? history.errorAt(completion) : undefined;
+    const hasCondition =
+      outcome === 'ok' || (doubt === 'ambiguous-rejection' && isFields(response?.ifMatch?.fields));
+    const ifMatch = hasCondition && f === 'update' ? response!.ifMatch : undefined;
     const fields = f === 'delete' ? null : ((f === 'read' ? response : request)?.fields ?? null);
     const access: KeyedAccess = { kind: f, op, end, fields, isFinal, ifMatch, key, id };
     if (error === 'key-does-not-exist' && f !== 'create')
       operations.accesses.push({ ...access, kind: f === 'read' ? 'read' : 'miss', fields: null });
+    // Even if a first copy of the request took effect, the record was absent when the last copy arrived.
+    if (doubt === 'ambiguous-not-found' && (f === 'update' || f === 'delete'))
+      operations.accesses.push({ ...access, kind: 'miss', end: completion, fields: null });
     if (error === 'not-sent' || (f === 'read' && outcome !== 'ok')) return;
     (outcome === 'fail' ? operations.rejected : operations.accesses).push(access);
   });
-  return inputError ?? resources;
+  if (inputError !== undefined) return inputError;
+  return new Map([...resources].map(([name, each]) => [name, withoutUnseenLosers(each)]));
+}
+
+/**
+ * Omits the conditional updates that were rejected ambiguously, and whose marks nothing shows. Such an update
+ * cannot explain any observation, and under contention there are enough of them to slow the search down.
+ */
+function withoutUnseenLosers(operations: Operations): Operations {
+  const { accesses, lists } = operations;
+  const isLoser = ({ ifMatch, end }: Access): boolean => ifMatch !== undefined && end === NEVER;
+  if (!accesses.some(isLoser)) return operations;
+  const seen = new Set<unknown>();
+  const add = (fields: ReadFields | null | undefined): void => {
+    for (const field in fields) seen.add(fields[field]);
+  };
+  for (const access of accesses) add(isObservation(access) ? access.fields : access.ifMatch?.fields);
+  for (const { records } of lists) for (const { fields } of records) add(fields);
+  const isSeen = ({ fields }: Access): boolean => Object.values(fields!).some((mark) => seen.has(mark));
+  return { ...operations, accesses: accesses.filter((each) => !isLoser(each) || isSeen(each)) };
 }
 
 function isFields(value: unknown): boolean {

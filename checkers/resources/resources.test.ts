@@ -7,6 +7,7 @@ import { onlyOps } from '../testing/witness.ts';
 import type { ResourceDetail } from './explain.ts';
 import plugin, { resources } from './index.ts';
 import {
+  ambiguous,
   claim,
   create,
   EXAMPLES,
@@ -28,6 +29,24 @@ import { resourcesFuzzer } from './testing/resources.fuzz.ts';
 const check = (script: Script, ...accept: WeakerPromise[]): CheckResult =>
   resources({ accept }).check(historyOf(scripted(script)), contextOf());
 const types = ({ anomalies }: CheckResult): string[] => anomalies.map(({ type }) => type);
+
+describe('a rejection that a repeat of the request can explain', () => {
+  const gone = (op) => ambiguous(op, 'ambiguous-not-found');
+  const loser = ambiguous(updateIf(note(1), { title: 5 }), 'ambiguous-rejection');
+
+  it.each([
+    ['a delete may have acted', [create(), read(note(1)), gone(remove()), read(null)]],
+    ['a conditional update may have acted', [create(), read(note(1)), loser, read(note(5, 1))]],
+    ['a conditional update need not have acted', [create(), read(note(1)), loser, read(note(1))]],
+  ])('%s', (_, script) => expect(check(script).valid).toBe(true));
+
+  it.each([
+    ['the record is gone after a delete', [create(), gone(remove()), final(read(note(1)))]],
+    ['an update does not delete', [create(), gone(update({ title: 2 }))]],
+    ['a later delete excuses no loss', [create(), read(null), gone(remove())]],
+    ['the condition still holds', [create(), read(note(1)), update({ title: 2 }), loser, read(note(5, 1))]],
+  ])('%s', (_, script) => expect(check(script).valid).toBe(false));
+});
 
 describe('anomalies', () => {
   it.each(EXAMPLES.map(([name, type, script, remedy]) => ({ name, type, script, remedy })))(

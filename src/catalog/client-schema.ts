@@ -95,6 +95,7 @@ const HTTP_STEPS = stepsOf(
     json,
     form: fields,
     body,
+    proxyMayRepeat: v.optional(flag),
   },
   'a request',
 );
@@ -166,6 +167,7 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
   const paths = listOf(text, 'a list of fields, such as [title]');
   const example = mapOf(v.unknown(), 'an example of a record, such as { title: a }');
   const DELETED = 'the fields of a deleted record, such as { archived: true }';
+  const SHAPE = "a media type and words, such as 'application/json: error not found'";
   const description = strictFields({
     example,
     id: optionalText,
@@ -181,6 +183,7 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
     ),
     upsert: v.optional(flag),
     listLimit: v.optional(integerFrom(1)),
+    notFoundShapes: v.optional(listOf(v.pipe(v.string(SHAPE), v.regex(/^[^\s:]+:/, SHAPE)))),
     accept,
     create: operation,
     read: operation,

@@ -10,8 +10,13 @@ import {
   type Misfit,
 } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
-import { Link } from './link.ts';
+import { withProvenOutcome } from './http/indefinite-statuses.ts';
+import { type Attempt, Link } from './link.ts';
+import { PATIENCE_MS } from './rate-limit.ts';
 import type { Session } from './session.ts';
+
+/** The workloads of these functions check themselves that accepted work gets done. */
+const BACKGROUND_FUNCTIONS: readonly string[] = ['submit', 'effects', 'enqueue', 'dequeue'];
 
 export class SessionClient implements AsyncClient {
   readonly #session: Session;
@@ -24,6 +29,10 @@ export class SessionClient implements AsyncClient {
 
   async invoke(op: Invocation, signal?: AbortSignal): Promise<Completion> {
     const session = this.#session;
+    if ([CHECK_CLIENT, FIND_DOCUMENT, FIND_DATA].includes(op.f)) {
+      const { isSimulated } = (op.value ?? {}) as { readonly isSimulated?: boolean };
+      this.#link.patienceMs = isSimulated ? PATIENCE_MS.simulated : PATIENCE_MS.real;
+    }
     if (op.f === CHECK_CLIENT)
       session.beforeCall = (op.value as Pick<Session, 'beforeCall'> | undefined)?.beforeCall;
     if (op.f === CHECK_CLIENT && session.resources !== undefined) {
@@ -46,12 +55,11 @@ export class SessionClient implements AsyncClient {
       const { findOldData } = await import('./check/old-data.ts');
       return this.#withAllLinks((links) => findOldData(session, links, signal));
     }
-    const { completion, exchanges } = await (session.resources ?? session.pipeline).perform(this.#link, op, {
-      signal,
-    });
+    const attempt = await this.#perform(op, signal);
+    const completion = session.expiry.completionOf(op, this.#link.section, attempt);
     if (completion.message === undefined) return completion;
     // Errors are grouped by their message, so it leaves out the request, which has the operation's values.
-    const last = exchanges.at(-1);
+    const last = attempt.exchanges.at(-1);
     const response = last && session.filteredExchange(last).response;
     const detail = response?.isSuccess === false ? `: ${response.text}` : '';
     return { ...completion, message: session.shown(completion.message + detail) };
@@ -73,12 +81,22 @@ export class SessionClient implements AsyncClient {
     this.#link.close();
   }
 
+  async #perform(op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
+    const { resources, pipeline } = this.#session;
+    if (resources !== undefined) return resources.perform(this.#link, op, { signal });
+    const attempt = await pipeline.perform(this.#link, op, { signal });
+    return withProvenOutcome(
+      BACKGROUND_FUNCTIONS.includes(op.f) ? { ...attempt, isUnpolled: false } : attempt,
+    );
+  }
+
   /** A check needs the other nodes if this client's node is a standby. A link connects at its first use. */
   async #withAllLinks(
     check: (links: readonly Link[]) => Promise<Misfit | Learning | null>,
   ): Promise<Completion> {
     const nodes = this.#session.nodes.filter(({ id }) => id !== this.#link.node.id);
     const others = nodes.map((node) => new Link(this.#session, node));
+    for (const link of others) link.patienceMs = this.#link.patienceMs;
     try {
       return { type: 'ok', value: await check([this.#link, ...others]) };
     } finally {

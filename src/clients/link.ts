@@ -4,12 +4,14 @@ import { BadInputError, messageOf } from '../core/errors.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { argumentsOf, type ResultKind } from './contracts.ts';
-import { type Exchange, Operation } from './operation.ts';
+import { type Ending, type Exchange, Operation } from './operation.ts';
 import { pollingMs } from './polling.ts';
-import { type Connection, NotSent, Obstacle, type Step } from './protocol.ts';
+import { type Connection, NotSent, Obstacle, type Request, type Response, type Step } from './protocol.ts';
+import { type RateLimit, TOO_MANY_REQUESTS } from './rate-limit.ts';
 import { Unexpected, type UnexpectedDetails } from './result.ts';
 import type { Section } from './sections.ts';
 import type { Variables } from './template.ts';
+import { nowMs, sleep } from './timers.ts';
 import { Transcript } from './transcript.ts';
 
 export interface Attempt {
@@ -21,6 +23,9 @@ export interface Attempt {
   readonly pages: number;
   /** The step describes pages, but no response has shown that it can reach a second one. */
   readonly isPagingUntried?: boolean;
+  /** A request got the status 202, and no later step has waited for its result. */
+  readonly isUnpolled?: boolean;
+  readonly ending?: Ending | undefined;
   readonly saved: ReadonlyMap<string, unknown>;
   /** Set if the description does not cover a response. */
   readonly unexpected?: UnexpectedDetails | undefined;
@@ -48,15 +53,24 @@ export interface LinkSession {
   resultKindOf(f: string): ResultKind | undefined;
   variables(node: ServerNode, values?: Call['values']): Variables;
   connect(section: Section, node: ServerNode): Promise<Connection>;
+  rateLimit(section: Section, node: ServerNode): RateLimit;
 }
 
 type Micro = readonly [f: 'append' | 'r', key: number, value: unknown];
+
+const PAUSED: Completion = {
+  type: 'fail',
+  error: 'rate-limited',
+  message: 'the request was not sent, because the system has asked for a pause with the status 429',
+};
 
 export class Link {
   readonly node: ServerNode;
   readonly transcript = new Transcript();
   /** The section of the latest call. */
   section: Section | undefined;
+  /** How long a request may wait for the end of a rate limit, and be repeated. The load never waits. */
+  patienceMs = 0;
   readonly #session: LinkSession;
   readonly #connections = new Map<Section, Connection>();
 
@@ -105,6 +119,11 @@ export class Link {
     combine?: (completions: readonly Completion[]) => Completion,
   ): Promise<Attempt> {
     this.#session.beforeCall?.();
+    const limit = this.#session.rateLimit(section, this.node);
+    if (limit.remainingMs > this.patienceMs) {
+      await sleep(limit.holdMs, outer);
+      return unsent(PAUSED);
+    }
     const abort = new AbortController();
     const aborted = new Promise<Completion>((resolve) => {
       abort.signal.onabort = () => resolve({ type: 'info', error: 'timeout' });
@@ -123,6 +142,13 @@ export class Link {
     const exchanges: Exchange[] = [];
     this.section = section;
     this.transcript.add(exchanges);
+    const send = (request: Request): Promise<Response> =>
+      this.#sendWithin(limit, request, async (pauseMs) => {
+        clearTimeout(timer);
+        await sleep(pauseMs, signal);
+        signal.throwIfAborted();
+        if (timeoutMs !== undefined) timer = startTimer(timeoutMs + waitMs, exchanges.length);
+      });
     const operations: Operation[] = [];
     const perform = async (): Promise<Completion> => {
       const connection = await this.#connection(section, signal);
@@ -132,7 +158,7 @@ export class Link {
           const variables = this.#session.variables(this.node, values);
           const mayHaveActed = operations.length > 0;
           operations.push(
-            new Operation({ steps, result, connection, variables, signal, exchanges, mayHaveActed }),
+            new Operation({ steps, result, connection, variables, signal, exchanges, mayHaveActed, send }),
           );
           completions.push(await operations.at(-1)!.run(isTransaction));
           if (completions.at(-1)!.type !== 'ok') return completions.at(-1)!;
@@ -156,8 +182,33 @@ export class Link {
     // A failure with a message may be a lost connection, which not every library notes.
     if (completion.type === 'info' || completion.message !== undefined || isMidway) this.close();
     const isFinished = operations.every((each) => each.isFinished);
-    const { saved = new Map(), pages = 0, isPagingUntried = false } = operations.at(-1) ?? {};
-    return { completion, exchanges, isFinished, unexpected, saved, pages, isPagingUntried };
+    const { saved = new Map(), pages = 0, isPagingUntried = false, ending } = operations.at(-1) ?? {};
+    const isUnpolled = operations.some((each) => each.isUnpolled);
+    return {
+      completion,
+      exchanges,
+      isFinished,
+      unexpected,
+      saved,
+      pages,
+      isPagingUntried,
+      isUnpolled,
+      ending,
+    };
+  }
+
+  /** The response is a 429 only if the limit outlasts `patienceMs`. */
+  async #sendWithin(
+    limit: RateLimit,
+    request: Request,
+    pause: (pauseMs: number) => Promise<void>,
+  ): Promise<Response> {
+    const deadlineMs = nowMs() + this.patienceMs;
+    for (;;) {
+      if (this.patienceMs > 0 && limit.remainingMs > 0) await pause(limit.remainingMs);
+      const response = await request.send();
+      if (!limit.observe(response) || nowMs() + limit.remainingMs > deadlineMs) return response;
+    }
   }
 
   close(): void {
@@ -191,6 +242,8 @@ function completionOf(error: unknown): Completion {
   const message = messageOf(error);
   if (error instanceof NotSent) return notConnected(error);
   if (error instanceof Obstacle) return { type: 'info', error: error.code, message };
+  if (error instanceof Unexpected && error.details.status === TOO_MANY_REQUESTS)
+    return { type: 'info', error: 'rate-limited', message };
   const isMapping = error instanceof Unexpected || error instanceof BadInputError;
   if (error instanceof Unexpected && error.details.isPartial)
     return { type: 'info', error: 'partial-response', message };

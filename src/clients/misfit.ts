@@ -17,6 +17,7 @@ export function isRejected({ completion: { type, error, message }, exchanges }: 
   const { status = 0 } = response ?? {};
   if (error === 'connection-refused') return LOGIN_ERROR.test(message ?? '');
   if (error === 'response-too-large') return true;
+  if (error === 'rate-limited') return false;
   if (type === 'ok' || response === undefined) return error === 'client-error';
   if (status >= 500 || RETRY_STATUSES.includes(status) || error === 'not-leader') return false;
   // An error inside a transaction is `unavailable` too, but has a message.

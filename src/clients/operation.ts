@@ -11,6 +11,7 @@ import { graphqlRequest, isGraphql } from './graphql.ts';
 import { Pages } from './pages.ts';
 import { pauseMsAfter, pollingMs } from './polling.ts';
 import { type Connection, NotSent, type Request, type Response, type Step } from './protocol.ts';
+import { TOO_MANY_REQUESTS } from './rate-limit.ts';
 import { initialResult, resultOf, savedValue, Unexpected } from './result.ts';
 import { fillText, linkNameIn, type Variables } from './template.ts';
 import { nowMs, sleep } from './timers.ts';
@@ -26,6 +27,14 @@ export interface Exchange {
   readsRecords?: true;
 }
 
+/** The response that has decided the outcome of an operation. */
+export interface Ending {
+  readonly step: Step;
+  readonly response: Response;
+  /** The step says what the response means. */
+  readonly isDeclared: boolean;
+}
+
 export interface OperationOptions {
   readonly steps: readonly Step[];
   readonly result?: ResultKind | undefined;
@@ -36,6 +45,8 @@ export interface OperationOptions {
   readonly exchanges: Exchange[];
   /** An earlier part of the same transaction may have had an effect. */
   readonly mayHaveActed?: boolean;
+  /** Replaces `request.send()`. */
+  send?(request: Request): Promise<Response>;
 }
 
 export class Operation {
@@ -48,6 +59,10 @@ export class Operation {
   pages = 0;
   /** The step describes pages, but no response has shown that it can reach a second one. */
   isPagingUntried = false;
+  /** A request got the status 202, and no later step has waited for its result. */
+  isUnpolled = false;
+  /** Undefined while a request has no response. */
+  ending: Ending | undefined;
   readonly #options: OperationOptions;
   readonly #variables: Variables = (name) => this.saved.get(name) ?? this.#options.variables(name);
   #mayHaveActed: boolean;
@@ -99,7 +114,10 @@ export class Operation {
       const declared = this.#declaredMeaning(step, response);
       const isNotFound = declared === 'notFound';
       if ((declared === undefined || isNotFound) && pages.isPastEnd(response, isNotFound)) break;
+      this.ending = { step, response, isDeclared: declared !== undefined };
       ended = this.#endingOf(step, response, isTransaction);
+      this.isUnpolled ||= response.status === 202 && step.expect === undefined;
+      if (ended !== undefined || step.until !== undefined) this.isUnpolled = false;
       if (ended !== undefined && (ended.type === 'fail' || 'value' in ended || !hasResult)) return { ended };
       this.#mayHaveActed ||= !request.isReadOnly;
       this.#save(step, response, hasResult);
@@ -174,8 +192,9 @@ export class Operation {
     const exchange: Exchange = { request: request.text };
     exchanges.push(exchange);
     if (result === 'records' || (result === 'record' && request.isReadOnly)) exchange.readsRecords = true;
+    this.ending = undefined;
     try {
-      exchange.response = await request.send();
+      exchange.response = await (this.#options.send?.(request) ?? request.send());
       return exchange.response;
     } catch (error) {
       exchange.error = messageOf(error);
@@ -196,6 +215,8 @@ export class Operation {
         : { type: 'ok', value: initialResult(result) };
     }
     const declared = REJECTION_NAMES.find(is);
+    if (declared === 'unavailable' && response.status === TOO_MANY_REQUESTS)
+      return { type: 'fail', error: 'rate-limited' };
     if (declared !== undefined) return { type: 'fail', error: REJECTIONS[declared] };
     const canFail = this.#canFail(isTransaction);
     const implied = REJECTION_NAMES.find(

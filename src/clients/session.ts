@@ -7,11 +7,13 @@ import type { ServerAddress, ServerNode } from '../target/server-target.ts';
 import { runAfterStart } from './after-start.ts';
 import { SessionClient } from './client.ts';
 import { CONTRACTS, FIXED_KEYS, type ResultKind } from './contracts.ts';
+import { SessionExpiry } from './http/session-expiry.ts';
 import { type Attempt, Link } from './link.ts';
 import type { Exchange } from './operation.ts';
 import { Pipeline } from './pipeline.ts';
 import type { Address, Connection, Driver, DriverHost } from './protocol.ts';
 import { PROTOCOLS } from './protocols.ts';
+import { RateLimit } from './rate-limit.ts';
 import { ResourceSession } from './resources/resource-session.ts';
 import { Secrets } from './secrets.ts';
 import type { Section } from './sections.ts';
@@ -40,6 +42,9 @@ export class Session implements ClientSession {
   readonly keys: readonly number[];
   /** The nodes that clients connect to, once `setUp` has been called. */
   nodes: readonly ServerNode[] = [];
+  readonly expiry: SessionExpiry;
+  readonly #opTimeoutMs: number | undefined;
+  readonly #rateLimits = new Map<string, RateLimit>();
   readonly #secrets: Secrets;
   readonly #setUp: SetUp;
   readonly #saved = new Map<string, unknown>();
@@ -47,10 +52,12 @@ export class Session implements ClientSession {
 
   constructor(mapping: Mapping, options: SessionOptions) {
     this.mapping = mapping;
+    this.#opTimeoutMs = options.opTimeoutMs;
     this.pipeline = new Pipeline(mapping.description, options.opTimeoutMs, options.effectsWaitS);
     this.#secrets = new Secrets(mapping.description);
     this.keys = Array.from({ length: options.keyCount || FIXED_KEYS }, (_, key) => key);
     this.resources = mapping.workload === 'resources' ? new ResourceSession(this, options) : undefined;
+    this.expiry = new SessionExpiry(this.resources !== undefined);
     this.#setUp = new SetUp(this);
   }
 
@@ -102,6 +109,14 @@ export class Session implements ClientSession {
 
   async connect(section: Section, node: ServerNode): Promise<Connection> {
     return (await this.#driver(section, node)).connect(this.#address(section, node), this.variables(node));
+  }
+
+  /** Each node may have a limit of its own, and a pause for one must not hide an outage of another. */
+  rateLimit(section: Section, own: ServerNode): RateLimit {
+    const { id } = section.given.role === undefined ? own : this.recipient(section, own);
+    const server = `${section.protocol} ${id}`;
+    if (!this.#rateLimits.has(server)) this.#rateLimits.set(server, new RateLimit(this.#opTimeoutMs));
+    return this.#rateLimits.get(server)!;
   }
 
   async setUpDriver(section: Section, node: ServerNode): Promise<void> {

@@ -18,7 +18,7 @@ export type ResponseKind =
   | 'malformed'
   /** The node said that it cannot serve at present. */
   | 'unavailable'
-  /** faultline stopped waiting or sent nothing, so the operation shows nothing. */
+  /** faultline stopped waiting, sent nothing or sent too much, so the operation shows nothing. */
   | 'abandoned'
   | 'none';
 
@@ -59,6 +59,30 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
     definite: false,
     response: 'served',
     doc: 'The system sent a part of the result, and the client did not fetch the rest.',
+  },
+  'rate-limited': {
+    definite: true,
+    response: 'abandoned',
+    doc: 'The system rejected the request as too frequent, or the client sent nothing during the pause after that.',
+  },
+  accepted: {
+    definite: false,
+    response: 'served',
+    doc: 'The system accepted the request for later, and the client did not wait for the result.',
+  },
+  'ambiguous-rejection': {
+    definite: false,
+    response: 'served',
+    doc: 'The system rejected the request, but a proxy may have sent an earlier copy that took effect.',
+  },
+  'ambiguous-not-found': {
+    definite: false,
+    response: 'served',
+    doc: 'The key did not exist, but a proxy may have sent an earlier copy of the request that took effect.',
+  },
+  'foreign-response': {
+    definite: false,
+    doc: "The response does not look like the application's, so a gateway may have sent it.",
   },
   'connection-refused': { definite: true, doc: 'No connection could be made, so nothing was sent.' },
   'not-leader': {
@@ -117,7 +141,7 @@ export function responseKind(type: OpType, code: string | undefined): ResponseKi
   return (code === undefined ? undefined : OPERATION_ERRORS[code]?.response) ?? 'none';
 }
 
-/** Whether the client chose to send nothing, so the operation counts neither for nor against a system. */
+/** Whether the client sent nothing or exceeded a rate limit, so the operation counts neither for nor against a system. */
 export function isUnsent(code: string | undefined): boolean {
   return isDefinite(code) && responseKind('fail', code) === 'abandoned';
 }
@@ -139,7 +163,7 @@ export function isRefusal(response: ResponseKind): boolean {
 
 /** Whether the code means that the system evaluated the request against its state and rejected it. */
 export function isRejection(code: string | undefined): boolean {
-  return responseKind('fail', code) === 'served';
+  return code !== 'accepted' && responseKind('fail', code) === 'served';
 }
 
 /** An error's text without its keys, ids and times. HTTP status codes tell errors apart, so they stay. */

@@ -206,7 +206,15 @@ async function ask<T = Misfit | null>(
   const unreported: string[] = [];
   const onResource = (name: string): void => void unreported.push(name);
   client.invoke(
-    { f, value: { ...learning, onResource, beforeCall: () => guard?.check('client') } },
+    {
+      f,
+      value: {
+        ...learning,
+        isSimulated: parts.deployment.deterministic,
+        onResource,
+        beforeCall: () => guard?.check('client'),
+      },
+    },
     (done) => {
       completion = done;
     },

@@ -72,6 +72,11 @@ export interface HttpStep extends ResponseMapping {
   readonly json?: unknown;
   readonly form?: Fields;
   readonly body?: string;
+  /**
+   * Whether a proxy may send the request twice, so that a rejection makes the operation `info`. By default,
+   * that holds for a PUT or a DELETE that gets an undeclared 404, 409, 410, 412 or 429.
+   */
+  readonly proxyMayRepeat?: boolean;
 }
 
 /** One GraphQL query or mutation. */

@@ -29,6 +29,11 @@ export interface ResourceDescription<Step> {
   readonly upsert?: boolean;
   /** The number of records that a list is known to return in full. A longer list may be cut. */
   readonly listLimit?: number;
+  /**
+   * How the application's own responses with the status 404 or 410 look: a media type, a colon, and the words
+   * of the body, with `*` for any words. Such a status with another shape makes its operation `info`.
+   */
+  readonly notFoundShapes?: readonly string[];
   readonly accept?: WeakerPromise | readonly WeakerPromise[];
   readonly create?: ResourceSteps<Step>;
   readonly read?: ResourceSteps<Step>;

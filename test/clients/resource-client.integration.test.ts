@@ -108,7 +108,7 @@ it.each([
   [404, 'fail', 'key-does-not-exist'],
   [409, 'fail', 'txn-conflict'],
   [422, 'fail', 'request-aborted'],
-  [429, 'fail', 'unavailable'],
+  [429, 'fail', 'rate-limited'],
   [408, 'info', 'client-error'],
   [503, 'info', 'client-error'],
 ])('an update with the status %i is %s', async (status, type, error) => {

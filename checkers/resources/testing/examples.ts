@@ -30,6 +30,7 @@ export const timedOut = (op: Draft): Draft => ({
   outcome: 'info',
   error: 'timeout',
 });
+export const ambiguous = (op: Draft, error: string): Draft => ({ ...op, outcome: 'info', error });
 export const failed = (op: Draft, error: string): Draft => ({
   ...op,
   output: op.value,

@@ -48,7 +48,16 @@ export function isValidByBruteForce(
     .map(({ index: from, f, key, value }) => {
       const { type, error, index, value: output } = events[history.pairOf(from)]!;
       const to = type === 'info' ? Infinity : index;
-      return { from, to, f, key, type, error, value: { ...(value as Value), ...(output as Value) } };
+      return {
+        from,
+        to,
+        end: index,
+        f,
+        key,
+        type,
+        error,
+        value: { ...(value as Value), ...(output as Value) },
+      };
     });
   const ids = [...new Set(ops.flatMap(({ value }) => value.id ?? value.records?.map(({ id }) => id) ?? []))];
   const readsLag = accept.includes('stale-reads');
@@ -67,10 +76,10 @@ export function isValidByBruteForce(
       steps.push({
         isPure: true,
         from: mayLag ? -1 : from,
-        to,
+        to: op.end,
         next: (table) => ((fields ? has(table.rows[of], fields) : !table.rows[of]) ? [table] : []),
       });
-    if (op.error === 'key-does-not-exist') observe(id, null, readsLag);
+    if (op.error === 'key-does-not-exist' || op.error === 'ambiguous-not-found') observe(id, null, readsLag);
     if (type === 'fail') continue;
     if (f === 'read' && type === 'ok') observe(id, value.fields, readsLag && !isLast);
     if (f === 'list' && type === 'ok') {

@@ -65,6 +65,7 @@ export function resourcesFuzzer(accept: fc.Arbitrary<readonly WeakerPromise[]>):
       opsPerRecord: fc.constantFrom(3, 8),
       infoRatio: fc.constantFrom(0, 0.2),
       defectRatio: fc.constantFrom(0, 0.05, 0.12),
+      hasProxy: fc.boolean(),
       weaknesses: promises,
       accept,
     }),

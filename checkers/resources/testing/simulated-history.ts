@@ -11,6 +11,8 @@ export interface Simulation {
   /** The weaker promises that the server makes use of. */
   readonly weaknesses: readonly WeakerPromise[];
   readonly infoRatio: number;
+  /** A proxy repeats some deletes and conditional updates, so that no rejection of those is definite. */
+  readonly hasProxy?: boolean;
   /** The probability of a defect at each opportunity. */
   readonly defectRatio: number;
 }
@@ -171,6 +173,15 @@ class Load {
   }
 }
 
+/** The error of a request that was rejected, or whose repeat was rejected after the request had succeeded. */
+function ambiguity({ f, ifMatch, result }: Request, random: KeyedRandom): string | undefined {
+  if (f !== 'delete' && ifMatch === undefined) return undefined;
+  if (result === 'key-does-not-exist') return 'ambiguous-not-found';
+  if (result === 'precondition-failed') return 'ambiguous-rejection';
+  if (typeof result === 'string' || random.chance(0.5)) return undefined;
+  return f === 'delete' ? 'ambiguous-not-found' : 'ambiguous-rejection';
+}
+
 export function simulatedHistory(simulation: Simulation): History {
   const { clients, infoRatio } = simulation;
   const random = new KeyedRandom(simulation.seed, 'resources');
@@ -186,8 +197,17 @@ export function simulatedHistory(simulation: Simulation): History {
   function record(client: number, request: Request, event: 'invoke' | 'info' | 'result'): void {
     const { f, key, value, result } = request;
     const op = { process: processes[client]!, f, value, timeNs: history.length * 1e6, ...(key && { key }) };
+    const doubt = event === 'result' && simulation.hasProxy ? ambiguity(request, random) : undefined;
     if (event === 'invoke') history.append({ ...op, type: 'invoke' });
-    else if (event === 'info') history.append({ ...op, type: 'info', error: 'timeout' });
+    else if (doubt !== undefined) {
+      const { id, ifMatch } = request;
+      history.append({
+        ...op,
+        type: 'info',
+        error: doubt,
+        value: { ...value, id, ...(ifMatch && { ifMatch }) },
+      });
+    } else if (event === 'info') history.append({ ...op, type: 'info', error: 'timeout' });
     else if (typeof result === 'string') history.append({ ...op, type: 'fail', error: result });
     else {
       // The copy has the memory layout of a value that was read from a file.
@@ -196,7 +216,7 @@ export function simulatedHistory(simulation: Simulation): History {
     }
     if (event === 'invoke') inFlight.set(client, request);
     else inFlight.delete(client);
-    if (event === 'info') processes[client]! += clients;
+    if (event === 'info' || doubt !== undefined) processes[client]! += clients;
   }
 
   for (let opsLeft = simulation.ops; opsLeft > 0 || inFlight.size > 0; ) {

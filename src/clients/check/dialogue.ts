@@ -151,6 +151,8 @@ export class Dialogue {
       const attempt = await this.session.pipeline.perform(this.#links[0]!, op, limits);
       const { completion } = attempt;
       if (this.#signal?.aborted || completion === STILL_GROWING) throw new Ended(null);
+      // The link has waited as long as it may, and the real run reports the limit.
+      if (completion.error === 'rate-limited') throw new Ended(null);
       if (completion.type === 'ok' || isRejected(attempt) || nowMs() >= deadlineMs)
         return { attempt, wasUncertain };
       wasUncertain ||= completion.type === 'info';

@@ -144,9 +144,9 @@ export class Login implements Sender {
     const { attempt } = node.failure;
     const { message, error } = attempt.completion;
     const problem = `the system no longer accepts the credential, and "login" failed (${message ?? error})`;
-    const isLockedOut = isRejected(attempt) || attempt.exchanges.at(-1)?.response?.status === 429;
+    if (error === 'rate-limited') throw new Obstacle(error, problem, refusal);
     // A system that cannot serve a login is unavailable, which the checkers must see.
-    throw isLockedOut ? new Obstacle('unauthenticated', problem, refusal) : new Error(problem);
+    throw isRejected(attempt) ? new Obstacle('unauthenticated', problem, refusal) : new Error(problem);
   }
 
   /** Undefined if the node refuses all of them. */

@@ -11,6 +11,7 @@ import type { ProtocolName, Step } from '../protocol.ts';
 import { PROTOCOLS } from '../protocols.ts';
 import type { Section } from '../sections.ts';
 import { isObject, placeholdersIn } from '../template.ts';
+import { MISSING_STATUSES as MISSING } from './not-found-shapes.ts';
 
 export const RESOURCE_OPERATIONS = [
   'create',
@@ -32,7 +33,6 @@ const OWN_PREFIXES: readonly string[] = ['env', 'settings', 'cookie', 'record', 
 /** All pages of a list, and all passes over the final list, must arrive within this time. */
 const LIST_MS_MAX = 120_000;
 
-const MISSING: readonly number[] = [404, 410];
 const HTTP_DEFAULTS: Defaults = {
   read: { notFound: MISSING },
   update: { notFound: MISSING },

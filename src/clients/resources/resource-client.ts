@@ -4,9 +4,11 @@
  */
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { CreateValue, ListedRecord, ListValue, ReadFields, UpdateValue } from '../../core/resources.ts';
+import { withProvenOutcome } from '../http/indefinite-statuses.ts';
 import type { Attempt, Link } from '../link.ts';
 import { sleep } from '../timers.ts';
 import type { ResourceOperation } from './descriptions.ts';
+import { withoutForeignMiss } from './not-found-shapes.ts';
 import { type OwnRecord, OwnRecords, showsRecord } from './own-records.ts';
 import {
   notSent,
@@ -31,6 +33,7 @@ const FINAL_PASSES_MAX = 5;
 const SETTLE_MS = 1000;
 /** The statuses with which servers reject a unique value that is taken. */
 const TAKEN_STATUSES: readonly unknown[] = [400, 409, 422];
+const MISSING_ERRORS: readonly unknown[] = ['key-does-not-exist', 'ambiguous-not-found', 'foreign-response'];
 
 export class ResourceClient {
   readonly #resource: Resource;
@@ -45,9 +48,10 @@ export class ResourceClient {
 
   /** The value of the completion is that of the invocation, with what the operation found out. */
   async perform(link: Link, op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
-    const send: Send = (operation, given = {}) => {
-      const isRenewed = operation === 'list';
-      return this.#resource.send(link, operation, given, { signal, timeoutMs: this.#timeoutMs, isRenewed });
+    const send: Send = async (operation, given = {}) => {
+      const limits = { signal, timeoutMs: this.#timeoutMs, isRenewed: operation === 'list' };
+      const attempt = await this.#resource.send(link, operation, given, limits);
+      return withProvenOutcome(withoutForeignMiss(attempt, this.#resource.description.notFoundShapes));
     };
     const attempt = await this.#dispatch(send, op);
     return withValue(attempt, { ...(op.value as object), ...(attempt.completion.value as object) });
@@ -68,7 +72,7 @@ export class ResourceClient {
     const attempt = await (f === 'delete'
       ? this.#delete(send, record)
       : this.#update(send, record, value as UpdateValue));
-    if (attempt.completion.error === 'key-does-not-exist') record.isConfirmed = false;
+    if (MISSING_ERRORS.includes(attempt.completion.error)) record.isConfirmed = false;
     return attempt;
   }
 

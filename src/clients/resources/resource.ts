@@ -59,7 +59,7 @@ export interface ResourceAttempt extends Attempt {
 const STATUS_ERRORS: Readonly<Record<number, string>> = {
   409: 'txn-conflict',
   412: 'precondition-failed',
-  429: 'unavailable',
+  429: 'rate-limited',
 };
 /** A proxy sends these statuses when it stops waiting, so the request may still take effect. */
 const TIMEOUT_STATUSES: readonly number[] = [408, 499];

@@ -1,7 +1,7 @@
 /** What excuses an outage under `--recovery`. An outage without an excuse is an anomaly. */
 import type { CheckResult } from '../verdict/verdict.ts';
 import { type Outage, outageEndNs } from './outages.ts';
-import { type ClientRequest, isLost, isServed, showsProgress } from './requests.ts';
+import { type ClientRequest, invokedIn, isLost, isServed, showsProgress } from './requests.ts';
 
 /** How long an outage may last by default while no fault is active. */
 export const DEFAULT_BOUND_MS = 10_000;
@@ -11,6 +11,8 @@ export const REQUESTS_MIN = 3;
 const OBSERVED_RATIO = 0.8;
 /** The part of the bound in which the requests must start. */
 const EARLY_RATIO = 0.5;
+/** Failures count as separate if this part of the bound lies between them. */
+const SEPARATE_RATIO = 0.1;
 /** A run that ends with this long a series of failures has not shown that the system is live. */
 export const FAILING_NS_MAX = 3e9;
 /** A nightly soak checks about a million functions and recovery periods in a year. */
@@ -23,6 +25,8 @@ export type Excuse =
   | 'too-few-requests'
   /** The requests were turned away, as a correct system may do. */
   | 'turned-away'
+  /** A rate limit kept the clients from finding out whether the system had recovered. */
+  | 'rate-limited'
   /** A real system was as slow before any fault, so the machine or a warm-up may be the cause. */
   | 'slow-start';
 
@@ -33,7 +37,10 @@ export function outageExcuse(outage: Outage, boundNs: number, warmUpNs = 0): Exc
   if (early !== undefined) return early;
   const evidence = isRecovery ? waiting : failed;
   const requestsMin = part.kind !== 'system' ? REQUESTS_MIN : isRecovery ? 1 : 2;
-  if (evidence.length < requestsMin || !spansBound(evidence, sinceNs, boundNs)) return 'too-few-requests';
+  if (meetsRateLimit(outage)) {
+    if (!failsBetweenPauses(outage, boundNs)) return 'rate-limited';
+  } else if (evidence.length < requestsMin || !spansBound(evidence, sinceNs, boundNs))
+    return 'too-few-requests';
   return isRecovery && warmUpNs > 0 && outageExcuse(outage, boundNs + warmUpNs) ? 'slow-start' : undefined;
 }
 
@@ -43,6 +50,7 @@ export function functionExcuse(outage: Outage, boundNs: number): Excuse | undefi
   const middleNs = sinceNs + EARLY_RATIO * boundNs;
   const early = timeExcuse(outage, boundNs);
   if (early !== undefined) return early;
+  if (meetsRateLimit(outage) && !failsBetweenPauses(outage, boundNs)) return 'rate-limited';
   if (isRecovery) {
     if (earlyRequests(outage, boundNs).length < REQUESTS_MIN) return 'too-few-requests';
     return mayBeChance(outage, boundNs) ? 'turned-away' : undefined;
@@ -65,6 +73,27 @@ function timeExcuse(outage: Outage, boundNs: number): Excuse | undefined {
   if (!isRecovery) return outageEndNs(outage) - sinceNs < boundNs ? 'within-bound' : undefined;
   if (recoveredNs <= sinceNs + boundNs) return 'within-bound';
   return period.endNs - sinceNs < OBSERVED_RATIO * boundNs ? 'not-due' : undefined;
+}
+
+function meetsRateLimit({ period, sinceNs, recoveredNs }: Outage): boolean {
+  return invokedIn(period.requests, sinceNs, recoveredNs).some(({ precedesRateLimit }) => precedesRateLimit);
+}
+
+/**
+ * Three requests fail just after a heal, and the fourth gets a 429 that pauses the clients for a minute. The
+ * system may have recovered at any time in that minute. Clients see a system only between such pauses, so an
+ * outage needs failures at several separate times, the last of them at the end of the bound or later.
+ */
+function failsBetweenPauses({ sinceNs, failed }: Outage, boundNs: number): boolean {
+  const timesNs = failed
+    .filter(({ response }) => response !== 'abandoned')
+    .flatMap(({ invokedNs, completedNs }) => [invokedNs, completedNs])
+    .sort((a, b) => a - b);
+  let [count, lastNs] = [0, -Infinity];
+  for (const timeNs of timesNs)
+    if (timeNs >= lastNs + SEPARATE_RATIO * boundNs) [count, lastNs] = [count + 1, timeNs];
+  const isLate = timesNs.at(-1)! >= sinceNs + OBSERVED_RATIO * boundNs;
+  return failed.length >= REQUESTS_MIN && count >= REQUESTS_MIN && isLate;
 }
 
 /**

@@ -15,6 +15,8 @@ export interface ClientRequest {
   readonly completedNs: number;
   /** The credential was refused, and the same function never succeeded on the same node afterwards. */
   readonly isLockedOut?: true;
+  /** A rate limit turned away the operation that was invoked next. Such an operation is no request. */
+  readonly precedesRateLimit?: true;
 }
 
 /** The requests are in order of invocation. */
@@ -26,6 +28,8 @@ export function clientRequests(history: History): ClientRequest[] {
     const completion = pair[i]!;
     const outcome = history.outcomeOf(i);
     const error = completion === NONE ? undefined : history.errorAt(completion);
+    if (error === 'rate-limited' && requests.length > 0)
+      requests.push({ ...requests.pop()!, precedesRateLimit: true });
     if (isUnsent(error)) continue;
     requests.push({
       index: i,
@@ -56,6 +60,28 @@ function withLockouts(requests: readonly ClientRequest[], history: History): Cli
       ? { ...each, response: 'served', isLockedOut: true }
       : each,
   );
+}
+
+/** The operations that a rate limit turned away. */
+export interface RateLimiting {
+  readonly count: number;
+  readonly firstNs: number;
+  /** The limit has turned away an operation since the last response, so the final state is not known. */
+  readonly lastsToEnd: boolean;
+}
+
+export function rateLimiting(history: History): RateLimiting | undefined {
+  let [count, firstNs, lastsToEnd] = [0, Infinity, false];
+  for (let i = 0; i < history.length; i++) {
+    if (!history.isClient(i) || history.typeAt(i) !== 'invoke' || history.pairOf(i) === NONE) continue;
+    const error = history.errorAt(history.pairOf(i));
+    if (isFromState(responseKind(history.outcomeOf(i), error))) lastsToEnd = false;
+    if (error !== 'rate-limited') continue;
+    count++;
+    firstNs = Math.min(firstNs, history.timeNsAt(i));
+    lastsToEnd = true;
+  }
+  return count === 0 ? undefined : { count, firstNs, lastsToEnd };
 }
 
 export function isServed({ response }: ClientRequest): boolean {

@@ -26,6 +26,15 @@ export interface Specimen {
   id: RecordId | undefined;
 }
 
+/** A request of an experiment, with its result. */
+export interface Sent {
+  readonly action: ResourceOperation;
+  readonly values: ResourceArguments;
+  readonly attempt: ResourceAttempt;
+  /** The request was a guess, so its path may not exist. */
+  readonly isCandidate: boolean;
+}
+
 /** Ends the experiments on one resource. */
 export class DoesNotFit extends Error {
   readonly misfit: Misfit;
@@ -44,7 +53,9 @@ const RETRY_MS = 250;
 /** The pauses between the reads that wait for a write to show. */
 const PAUSES_MS = [50, 250, 900, 2000];
 const SHORT_PAUSES_MS = [50, 250];
-const BUSY_STATUSES: readonly unknown[] = [408, 425, 429, 502, 503, 504];
+const BUSY_STATUSES: readonly unknown[] = [408, 425, 502, 503, 504];
+const RATE_LIMITED =
+  'the rate limit of the system (status 429) lasts longer than the check waits; raise that limit for the test';
 
 export class Lab {
   readonly name: string;
@@ -56,6 +67,8 @@ export class Lab {
   readonly specimens = new Set<Specimen>();
   /** The bodies of the responses to the updates after which a record was gone from its id. */
   readonly moveResponses: unknown[] = [];
+  /** All requests but lists, the oldest first. */
+  readonly sent: Sent[] = [];
   draft: Description;
   readonly #session: Session;
   /** The first link is the one in use. */
@@ -241,6 +254,8 @@ export class Lab {
     for (;;) {
       this.limits.signal?.throwIfAborted();
       const attempt = await resource.send(this.link, action, values, this.limits);
+      if (attempt.completion.error === 'rate-limited') throw this.misfit(action, [attempt], RATE_LIMITED);
+      if (action !== 'list') this.sent.push({ action, values, attempt, isCandidate: action in candidate });
       if (!isUnavailable(attempt)) return attempt;
       if (nowMs() >= deadlineMs)
         throw this.misfit(action, [attempt], `the system stays unavailable: ${this.reason(attempt)}`);

@@ -18,6 +18,7 @@ import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
 import { learnList } from './list.ts';
 import { operationAdvice } from './operation-advice.ts';
 import { learnRepeatedCreates } from './repeated-create.ts';
+import { learnStatuses } from './statuses.ts';
 import { learnUpdate } from './update.ts';
 
 const FIELD_ORDER: readonly (keyof Description)[] = [
@@ -30,6 +31,7 @@ const FIELD_ORDER: readonly (keyof Description)[] = [
   'deleted',
   'upsert',
   'listLimit',
+  'notFoundShapes',
   'accept',
   'create',
   'read',
@@ -87,6 +89,7 @@ async function learnResource(lab: Lab, misfits: readonly Misfit[], skipsPages: b
   await learnConditionalUpdate(lab);
   await learnRepeatedCreates(lab);
   await learnDelete(lab);
+  await learnStatuses(lab);
   if (lab.resources.isParent(lab.name)) await createParent(lab);
 }
 

@@ -43,10 +43,11 @@ export async function awaitTask(lab: Lab, steps: readonly Step[], write: Attempt
       return { steps: [...extended(steps, -1, { save: { task: from } }), { request, until }] };
     }
   }
-  lab.note(
-    'a write returns 202, but no task to poll was found, so the write counts as done at once; ' +
-      'if it is not, add a step with "until"',
-  );
+  if (write.isUnpolled)
+    lab.note(
+      'a write returns 202, but no task to poll was found, so its outcome is unknown; ' +
+        'add a step with "until" that waits for it, or "expect: 202" if the write is done at once',
+    );
   return { steps };
 }
 
