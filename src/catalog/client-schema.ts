@@ -194,7 +194,8 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
   } satisfies Fields<ResourceDescription<unknown>>);
   const either = v.union([description, example]);
   const entry = v.lazy((given) => (given === undefined ? either : hasExample(given) ? description : example));
-  return { resources: mapOf(entry, 'examples by path, such as { /notes: { title: a } }'), accept };
+  const resources = mapOf(entry, 'examples by path, such as { /notes: { title: a } }');
+  return { resources, accept, guessed: v.optional(flag) };
 }
 
 function schemaOf(workload: string): v.GenericSchema {

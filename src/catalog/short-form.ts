@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { dottedPath, type Path, type Problem } from '../core/schema.ts';
 import type { GivenClients } from '../target/server-target.ts';
 
-const SECTION_FIELDS = ['resources', 'login', 'headers', 'setUp', 'accept'] as const;
+const SECTION_FIELDS = ['resources', 'login', 'headers', 'setUp', 'accept', 'guessed'] as const;
 const NAMES = [...SECTION_FIELDS, 'http', 'check'] as const;
 
 type Name = (typeof NAMES)[number];
@@ -41,9 +41,9 @@ export function shortFormProblem(
 export function withLongForm<Given extends ShortForm & { readonly clients?: unknown }>(
   given: Given,
 ): Omit<Given, Name | 'clients'> & { clients: GivenClients } {
-  const { resources, login, headers, setUp, accept, http, check, clients = {}, ...rest } = given;
+  const { resources, login, headers, setUp, accept, guessed, http, check, clients = {}, ...rest } = given;
   if (resources === undefined) return { ...rest, clients: clients as GivenClients };
-  const fields = Object.entries({ login, headers, setUp, accept, resources });
+  const fields = Object.entries({ login, headers, setUp, accept, guessed, resources });
   const section = {
     ...(http as object),
     ...Object.fromEntries(fields.filter(([, each]) => each !== undefined)),

@@ -22,6 +22,8 @@ export interface Misfit {
   readonly isOldData?: true;
   /** The name of the resource, for the workload `resources`. */
   readonly resource?: string;
+  /** A write of the check may have changed a record of the user, which `problem` names. */
+  readonly mayHaveOverwritten?: true;
 }
 
 /** The value with which `CHECK_CLIENT` may be invoked for resources. */
@@ -105,8 +107,10 @@ const OLD_DATA_ADVICE: readonly string[] = [
   'Give the test a store of its own: make the server keep its data in its working directory, {data}.',
 ];
 
-export function misfitMessage(workload: string, { place, problem, exchanges, isOldData }: Misfit): string {
+export function misfitMessage(workload: string, misfit: Misfit): string {
+  const { place, problem, exchanges, isOldData } = misfit;
   const shown = exchanges.flatMap((each) => [`  request   ${each.request}`, `  response  ${each.response}`]);
+  if (misfit.mayHaveOverwritten) return [problem, ...shown].join('\n');
   if (isOldData) {
     const headline = `the system must start without data, but clients.${workload}.${place} ${problem}`;
     return [headline, ...shown, ...OLD_DATA_ADVICE].join('\n');

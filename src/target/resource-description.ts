@@ -52,6 +52,8 @@ export interface ResourceSection<Step> {
   readonly resources?: ResourceDescriptions<Step>;
   /** The weaker promises that all resources make. */
   readonly accept?: WeakerPromise | readonly WeakerPromise[];
+  /** `init` chose the examples' values, so the check sends none that may be the key of an existing record. */
+  readonly guessed?: boolean;
 }
 
 /** Descriptions that leave nothing to learn, by the name of the resource. A run stores them. */

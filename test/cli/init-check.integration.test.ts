@@ -42,6 +42,7 @@ describe('faultline init --check', () => {
     });
     const text = user.read('app.faultline.yaml');
     expect(parse(text).resources).toEqual({ '/notes': { title: 'example', text: 'example' } });
+    expect(parse(text).guessed).toBe(true);
     expect(text).toContain('# /tags: {');
     expect(readdirSync(user.dir).sort()).toEqual(['app.faultline.yaml', 'app.yaml', 'server.mjs']);
   });
@@ -71,6 +72,20 @@ describe('faultline init --check', () => {
     const { exitCode, stderr } = await user.run('init bad.yaml --check --on sim');
     expect(stderr).toMatch(/1 resource passed.*POST \/mine .* gave 404/s);
     expect([exitCode, readdirSync(user.dir).length]).toEqual([254, 3]);
+  });
+
+  it('fails, and writes no draft, if one resource may have overwritten a record', async () => {
+    // The server keeps one tag for each user, which no read can show in advance.
+    const tags = `if (line === 'GET /tags') reply = [tag];
+      if (line === 'POST /tags') reply = Object.assign(tag, JSON.parse(body));`;
+    const server = `const tag = { id: 5, title: 'mine' };${SERVER.replace('response.writeHead', `${tags}$&`)}`;
+    const user = new InProcessUser({
+      'server.mjs': server,
+      'app.yaml': 'run: node {dir}/server.mjs\nports: [8080]',
+    });
+    const { exitCode, stderr } = await user.run('init app.yaml --check --on sim');
+    expect(stderr).toMatch(/overwritten the record 5 of \/tags.*title: "mine"/s);
+    expect([exitCode, readdirSync(user.dir).length]).toEqual([254, 2]);
   });
 
   it.each([

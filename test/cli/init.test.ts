@@ -569,3 +569,30 @@ describe('the declared facts of a document', () => {
     expect(leftOut[0].reason).toContain('not described as a list');
   });
 });
+
+describe('a single object is no collection', () => {
+  const ME = { id: 1, name: 'Ann', bio: 'Editor' };
+  const USER = object({ id: INTEGER, name: TEXT, bio: TEXT });
+  const recording = (path, shown) => ({
+    log: {
+      entries: [harEntry(`GET ${path}`, undefined, shown), harEntry(`POST ${path}`, { bio: 'b' }, shown)],
+    },
+  });
+  const single = { post: taking(USER), get: returning(USER) };
+
+  it.each([
+    ['a recording', recording('/me', ME)],
+    ['a recording with an envelope and a list', recording('/preferences', { data: { ...ME, roles: [] } })],
+    ['a document with a path below it', openApi({ '/settings': single, '/settings/{key}': { get: {} } })],
+    [
+      'a document with a collection beside it',
+      openApi({ '/user': single, '/users/{id}': { get: returning(USER) } }),
+    ],
+  ])('in %s', async (_, source) => {
+    const user = new InProcessUser({ 'api.json': JSON.stringify(source) });
+    expect(await user.runJson('init api.json')).toMatchObject({
+      resources: [],
+      leftOut: [{ reason: expect.stringContaining('one object') }],
+    });
+  });
+});

@@ -9,7 +9,7 @@ import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { checkResources, requestApiDocument } from '../../run/check-only.ts';
 import { resolveScenario } from '../../run/resolve.ts';
 import type { RunRequest } from '../../run.ts';
-import type { Misfit, ResourceFindings } from '../../target/described-client.ts';
+import { type Misfit, misfitMessage, type ResourceFindings } from '../../target/described-client.ts';
 import type { Session } from '../command.ts';
 import { type Draft, targetArgument } from './describe.ts';
 import { environmentVariables } from './draft.ts';
@@ -42,7 +42,9 @@ export async function checkDraft(
   const finished = finishedResources(draft.resources);
   if (finished.length === 0) {
     const [first] = draft.resources;
-    const cause = first ? `in ${shownName(first)}, ${unfinishedReason(first)}` : 'none was found';
+    const [other] = draft.leftOut;
+    const none = other ? `${other.name} is left out, because ${other.reason}` : 'none was found';
+    const cause = first ? `in ${shownName(first)}, ${unfinishedReason(first)}` : none;
     throw rejection(`the draft has no resource to check: ${cause}. ${WITHOUT_CHECK}`);
   }
   let count = 0;
@@ -58,6 +60,7 @@ export async function checkDraft(
     checkResources(request, { onResource, skipsPages: true }),
   );
   if (findings === undefined) return undefined;
+  rejectOverwrite(findings);
   const kept = finished.filter(({ name }) => Object.hasOwn(findings.learned, name));
   const rejected = draft.resources
     .filter((each) => !kept.includes(each))
@@ -84,7 +87,9 @@ export async function checkTarget(
   interrupt.notice = 'stopping the system';
   terminal.note(`Starting the system to check the resources of ${target}.`);
   try {
-    return await checkResources(request, { onResource, skipsPages: true });
+    const findings = await checkResources(request, { onResource, skipsPages: true });
+    if (findings !== undefined) rejectOverwrite(findings);
+    return findings;
   } catch (error) {
     if (interrupt.signal.aborted) return undefined;
     throw error instanceof FaultlineError ? new BadInputError(error.code, error.message, error) : error;
@@ -113,6 +118,13 @@ export async function servedDocument(
       `no usual path has an OpenAPI document; give a document or a recording. ${WITHOUT_CHECK}`,
     );
   return text === undefined ? undefined : servedSource(text);
+}
+
+/** Such a resource is not merely left out of the draft, because the user may have a record to restore. */
+function rejectOverwrite({ misfits }: ResourceFindings): void {
+  const overwrite = misfits.find(({ mayHaveOverwritten }) => mayHaveOverwritten);
+  if (overwrite !== undefined)
+    throw new BadInputError('client-misfit', misfitMessage('resources', overwrite));
 }
 
 /** The resources in which, and in whose parents, nothing is left for the user to fill in. */

@@ -1,4 +1,5 @@
 /** Groups the endpoints of an API into collections: a create, with the requests that reach its records. */
+import { idRank } from '../../clients/resources/learn/conventions.ts';
 import { type Api, type Endpoint, isParameter, pathSegments } from './api.ts';
 import { highest } from './data.ts';
 import { isIdName, nounStem, startsWithActionVerb } from './names.ts';
@@ -32,6 +33,8 @@ const CREATE_VERB = /^(new|create|add)$/i;
 const IS_ACTION =
   'no request was found that reads or lists its records, so it counts as an action or a query';
 const NO_LIST = 'the response to the GET at its path is not described as a list of its records';
+const IS_SINGLE =
+  'the GET at its path is not described as a list, but as one object, which a create would overwrite';
 const LIST_VERBS = ['filter', 'list', 'query'];
 
 /** The same text for paths that differ only in the names of parameters, or in a final slash. */
@@ -121,6 +124,8 @@ function collectionCreatedBy(
   if (isAction && (choosesId || !(hasItems || noun.endsWith('s'))))
     return 'its name or summary describes an action';
   const { wrapper, input } = unwrappedBody(create, noun);
+  const beside = choosesId ? undefined : routes.at(segments).GET;
+  if (beside !== undefined && isSingleObject(beside.result, input)) return IS_SINGLE;
   const created = recordIn(create.result, input);
   const own = routes.at([...base, '{}']);
   // Beside a create that takes only a name in its path, a POST to the collection creates records in bulk.
@@ -210,6 +215,21 @@ function recordIn(response: Schema, like: Schema): Schema {
   if (2 * sharedFields(response, like) > Math.max(2, like.properties.size)) return response;
   const records = envelopeContents(response).map((each) => (each.type === 'array' ? each.items : each));
   return highest(records, (each) => sharedFields(each, like) + Number(each.properties.has('id')) / 2)!;
+}
+
+/**
+ * Whether a response is the object that a request with this body changes. For the body `{ name, bio }`, both
+ * `{ id, name, roles: [] }` and `{ data: { bio } }` are, but the envelope `{ name, items: [] }` is not.
+ */
+function isSingleObject(response: Schema, input: Schema): boolean {
+  const parts = envelopeContents(response);
+  const lists = parts.filter(({ type }) => type === 'array');
+  const inItems = Math.max(0, ...lists.map(({ items }) => sharedFields(items, input)));
+  return parts.some((part) => {
+    const shared = sharedFields(part, input);
+    const evidence = shared + Number([...part.properties.keys()].some((name) => idRank(name) === 1));
+    return shared > inItems && (lists.length === 0 || evidence > 1);
+  });
 }
 
 /** A GET beside a POST may also return one object, such as the settings that the POST replaces. */

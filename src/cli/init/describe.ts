@@ -34,6 +34,12 @@ const BLANK: DraftedResource = {
   comment: 'The path to which records are posted, and a body, as in /notes/: { title: a, text: b }',
 };
 
+const GUESSED = field(
+  'guessed',
+  true,
+  'init chose the values below, so the check sends none that may be the key of one of your records.',
+);
+
 /** What the user has said about the server. */
 export interface Start {
   readonly run: string | undefined;
@@ -82,7 +88,11 @@ export function draftFrom({ api: source, compose, target }: Sources, start: Star
     text(kept, rejected = []) {
       const entries = (kept.length > 0 ? kept : [BLANK]).flatMap(resourceLines);
       const comments = rejected.flatMap(resourceLines).map((line) => `# ${line}`);
-      const body = lines(['resources:', ...indented([...entries, ...comments])]);
+      const body = lines([
+        ...(kept.length > 0 ? linesOf(GUESSED) : []),
+        'resources:',
+        ...indented([...entries, ...comments]),
+      ]);
       return `${[...head, '', ...body].join('\n')}\n`;
     },
   };
@@ -190,7 +200,7 @@ function serverFields({ port, ready }: Api, start: Start): Field[] {
 }
 
 function copiedServerLines({ data }: Source): string[] {
-  const replaced = [...ACCESS_FIELDS, 'clients', 'resources', 'check'];
+  const replaced = [...ACCESS_FIELDS, 'clients', 'resources', 'guessed', 'check'];
   const fields = Object.entries(data).filter(([name]) => !replaced.includes(name));
   return stringify(Object.fromEntries(fields), { lineWidth: 0, singleQuote: true }).trimEnd().split('\n');
 }

@@ -116,7 +116,7 @@ export class Marks {
 }
 
 /** The token replaces one word, so that the text still passes the validation that the example passes. */
-function textWithToken(example: string, token: string): string {
+export function textWithToken(example: string, token: string): string {
   const [, origin, directory = '', rest] = URL_PARTS.exec(example) ?? [];
   if (origin !== undefined) return `${origin}/${directory}${token}${rest}`;
   const ending = FIXED_ENDING.exec(example);

@@ -31,6 +31,7 @@ import { awaitTask } from './task.ts';
 const UNREADABLE_MAX = 3;
 /** The number of fields that are tried one by one with each wrapper. */
 const SEARCHED_FIELDS_MAX = 8;
+const OBJECTIONS_SHOWN_MAX = 3;
 
 interface Candidate {
   readonly steps: readonly Step[];
@@ -39,40 +40,69 @@ interface Candidate {
 
 export async function learnCreateAndRead(lab: Lab): Promise<BodyFormat> {
   const fields = lab.given.fields ?? markablePaths(lab.given.example);
+  const { guard } = lab;
+  await guard.readBeforeFirstWrite();
   const search = new CreateSearch(lab, fields);
-  const unreadable: DoesNotFit[] = [];
+  const unreadable: [Pair, DoesNotFit][] = [];
   for (const candidate of search.candidates()) {
     let pair = await search.acceptedPair(candidate.steps);
     if (pair === undefined) continue;
     let found = await findRecords(lab, pair);
+    const replaced = found instanceof Error ? await guard.checkUnreadablePair(pair) : undefined;
     const isEchoed = markPlaces(lab, lastResponse(pair[0].creation)?.body, pair[0]).size > 0;
-    if (found instanceof Error && isEchoed) {
+    if (found instanceof Error && (isEchoed || replaced)) {
       // The server has understood the request, so it may have lost one of the two records.
       pair = (await search.acceptedPair(candidate.steps)) ?? pair;
       found = await findRecords(lab, pair);
+      if (found instanceof Error && replaced) throw replaced;
       lab.note('a read did not show a record whose create was acknowledged');
     }
     if (!(found instanceof Error)) {
       const plain = fields.filter((field) => !found.places.has(field) && !isSentId(lab, field));
-      const format = learnLayout(lab, candidate.wrapper, pair, found, plain);
+      const markedCount = lab.fields.length;
+      const format = await learnLayout(lab, candidate.wrapper, pair, found, plain);
+      await proveOtherCreates(lab, search.riskyPairs, lab.fields.length < markedCount);
       if (unreadable.length > 0)
         lab.note('the server accepted bodies in a wrong format, so empty records may remain');
       return format;
     }
-    unreadable.push(found);
-    if (isEchoed) throw found;
-    if (unreadable.length === UNREADABLE_MAX) break;
+    // An echo shows that the format is right, so this failure says more than the earlier ones.
+    unreadable.splice(isEchoed ? 0 : unreadable.length, 0, [pair, found]);
+    if (isEchoed || unreadable.length === UNREADABLE_MAX) break;
   }
-  throw unreadable[0] ?? search.misfit();
+  for (const each of unreadable) await guard.checkUnseen(...each);
+  throw unreadable[0]?.[1] ?? search.misfit();
+}
+
+/**
+ * Two records side by side prove only the create that made them. The search may have sent fewer marks before,
+ * and later creates have none in the fields that no read has shown.
+ */
+async function proveOtherCreates(lab: Lab, riskyPairs: readonly Pair[], hasDropped: boolean): Promise<void> {
+  const { guard } = lab;
+  for (const specimen of lab.specimens) if (guard.existed(specimen.id)) await guard.checkId(specimen);
+  for (const pair of riskyPairs) {
+    const overwrite = await guard.checkPair(pair);
+    if (overwrite !== undefined) throw overwrite;
+  }
+  const check = async (): Promise<DoesNotFit | undefined> =>
+    guard.checkPair([await lab.create(), await lab.create()]);
+  const overwrite = hasDropped ? await check() : undefined;
+  // A server that has lost one record is for the run to report.
+  if (overwrite !== undefined && (await check()) !== undefined) throw overwrite;
 }
 
 class CreateSearch {
+  /** Creates that had fewer marks than the server accepts, and whose other values may be a key. */
+  readonly riskyPairs: Pair[] = [];
   readonly #lab: Lab;
   readonly #fields: readonly string[];
   readonly #rejections: Attempt[] = [];
   /** The first rejection of each candidate. */
   readonly #firstRejections: Attempt[] = [];
   #steps: readonly Step[] = [];
+  /** Why the guard has kept creates from being sent. */
+  readonly #objections = new Set<string>();
 
   constructor(lab: Lab, fields: readonly string[]) {
     this.#lab = lab;
@@ -122,6 +152,8 @@ class CreateSearch {
 
   misfit(): DoesNotFit {
     const [first, ...others] = this.#firstRejections;
+    if (first === undefined)
+      return this.#lab.misfit('example', [], `no create was sent, ${this.#withheld()}`);
     // A wrapper that gets further than the bare record does gets a response of its own.
     const said = (attempt: Attempt): string | undefined => lastResponse(attempt)?.text;
     const distinct = others.filter(
@@ -129,39 +161,60 @@ class CreateSearch {
         !UNSUPPORTED.includes(lastResponse(each)?.status) &&
         this.#firstRejections.every((other) => other === each || said(other) !== said(each)),
     );
-    const { status } = lastResponse(first!) ?? {};
-    const problem = `no create succeeded: ${this.#lab.reason(first!)}; ${advice(status)}`;
-    return this.#lab.misfit('create', [first!, ...distinct.slice(0, 1)], problem);
+    const { status } = lastResponse(first) ?? {};
+    const isWithheld = this.#objections.size > 0 && !UNSUPPORTED.includes(status);
+    const next = isWithheld ? `no create with fewer marks was sent, ${this.#withheld()}` : advice(status);
+    const problem = `no create succeeded: ${this.#lab.reason(first)}; ${next}`;
+    return this.#lab.misfit('create', [first, ...distinct.slice(0, 1)], problem);
+  }
+
+  #withheld(): string {
+    const reasons = [...this.#objections].slice(0, OBJECTIONS_SHOWN_MAX).join('; ');
+    const advice = this.#lab.guard.isGuessed
+      ? 'init guessed these values. If the server does not identify records by them, ' +
+        'remove "guessed: true", or list the other fields under "fields"'
+      : 'Put another value, or {key}, into that field';
+    return `because it could replace an existing record: ${reasons}. ${advice}`;
   }
 
   async #mostMarked(): Promise<Specimen | undefined> {
     const all = this.#fields;
     let best = await this.#accepted(all);
     const status = this.#lastStatus();
-    if (best || this.#lab.given.fields || isRedirect(status)) return best;
+    if (best || this.#lab.given.fields || this.#rejections.length === 0 || isRedirect(status)) return best;
     // A foreign key that holds a mark can cause a 404 too.
     if (status !== 404 && UNSUPPORTED.includes(status)) return undefined;
-    for (const subset of this.#subsets()) {
+    const { guard } = this.#lab;
+    for (const subset of ranked(this.#subsets(), (each) => Number(guard.showsRisk(each)))) {
       best = await this.#accepted(subset);
       if (best !== undefined) break;
     }
+    const first = best;
     // A unique field without a mark makes every create fail, so a gain gives the other fields a new chance.
     for (let before: Specimen | undefined; best !== before; ) {
       before = best;
       for (const field of all.filter((each) => !(each in best!.fields)))
         best = (await this.#accepted(all.filter((each) => each === field || each in best!.fields))) ?? best;
     }
+    const fewer = Object.keys(first?.fields ?? {});
+    const twin = first !== best && (await guard.risk(fewer)) && (await this.#accepted(fewer));
+    if (twin) this.riskyPairs.push([first!, twin]);
     return best;
   }
 
-  /** Each subset has a mark, also in an id: the example's own id could overwrite a record of the user. */
+  /**
+   * Each subset has a mark, also in an id: the example's own id could overwrite a record of the user. Any other
+   * field may be a key too, so the subsets that leave out only one field come first.
+   */
   #subsets(): string[][] {
     const all = this.#fields;
     const reason = lastResponse(this.#rejections.at(-1)!)?.text.toLowerCase() ?? '';
     const isBlamed = (field: string): boolean => reason.includes(field.split('.').at(-1)!.toLowerCase());
     const isId = (field: string): boolean => isSentId(this.#lab, field);
     const singles = ranked(all, (field) => Number(isBlamed(field))).slice(0, SEARCHED_FIELDS_MAX);
+    const suspects = ranked(all, (field) => Number(!isBlamed(field))).slice(0, SEARCHED_FIELDS_MAX);
     const subsets = [
+      ...suspects.map((suspect) => all.filter((field) => isId(field) || field !== suspect)),
       all.filter((field) => isId(field) || !isBlamed(field)),
       ...singles.map((single) => all.filter((field) => isId(field) || field === single)),
     ].filter(({ length }) => length > 0 && length < all.length);
@@ -182,6 +235,8 @@ class CreateSearch {
 
   async #accepted(fields: readonly string[]): Promise<Specimen | undefined> {
     const lab = this.#lab;
+    const objection = await lab.guard.objection(fields);
+    if (objection !== undefined) return void this.#objections.add(objection);
     const specimen = await lab.tryCreate(lab.newMarks(fields), { fields, create: this.#steps });
     const { steps, failure } = await awaitTask(lab, this.#steps, specimen.creation);
     this.#steps = steps;

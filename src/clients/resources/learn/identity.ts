@@ -65,6 +65,35 @@ export async function findRecords(lab: Lab, pair: Pair): Promise<Sighting | Does
   return lab.misfit('read', [pair[0].creation, ...(shown ? [shown] : [])], problem);
 }
 
+/**
+ * Finds a request that shows the second record, but not the first. `isShared` means that both have the same
+ * `id`. `own` reads the path to which the records were posted.
+ */
+export async function replacedId(
+  lab: Lab,
+  pair: Pair,
+  own: readonly Step[] | undefined,
+): Promise<{ readonly id?: RecordId | undefined; readonly isShared: boolean } | undefined> {
+  const showsOnlySecond = async (action: 'read' | 'list', steps: readonly Step[], ids: unknown[] = []) => {
+    const shows = async (i: number): Promise<boolean> => {
+      const attempt = await lab.query(action, { ...pair[i]!, id: ids[i] as RecordId }, { [action]: steps });
+      const { isSuccess, body } = lastResponse(attempt) ?? {};
+      return Boolean(isSuccess) && markPlaces(lab, attempt.records ?? body, pair[i]!).size > 0;
+    };
+    return (await shows(1)) && !(await shows(0));
+  };
+  const canRead = lab.given.read ?? collectionPath(lab);
+  for (const source of canRead ? idSources(lab, pair, true) : []) {
+    const ids = pair.map((specimen) => idFrom(lab, source, specimen));
+    for (const steps of readCandidates(lab, pair[1], source))
+      if (await showsOnlySecond('read', steps, ids))
+        return { id: ids[0], isShared: `${ids[0]}` === `${ids[1]}` };
+  }
+  for (const steps of [...(own ? [own] : []), ...(lab.given.list === false ? [] : listCandidates(lab))])
+    if (await showsOnlySecond('list', steps)) return { isShared: false };
+  return undefined;
+}
+
 function advice(lab: Lab, specimen: Specimen, read: ResourceAttempt | undefined): string {
   const places = [...markPlaces(lab, read && lastResponse(read)?.body, specimen).values()];
   if (places.length > 0)
@@ -113,7 +142,7 @@ function recordId(lab: Lab, value: unknown): RecordId | undefined {
   return lab.resources.resource(lab.name, { ...lab.draft, id: 'id' }).idOf({ id: value });
 }
 
-function idSources(lab: Lab, [first, second]: Pair): IdSource[] {
+function idSources(lab: Lab, [first, second]: Pair, mayBeShared = false): IdSource[] {
   const steps = lab.steps('create');
   const described: IdSource = { place: 'described', step: -1, path: [] };
   if (steps.some(({ save }) => save?.id !== undefined)) return [described];
@@ -134,10 +163,17 @@ function idSources(lab: Lab, [first, second]: Pair): IdSource[] {
   const byValues = new Map<string, IdSource>();
   for (const source of ranked([...received, ...sent, described], rank)) {
     const ids = [idFrom(lab, source, first), idFrom(lab, source, second)];
-    if (ids.includes(undefined) || String(ids[0]) === String(ids[1])) continue;
+    if (ids.includes(undefined) || (String(ids[0]) === String(ids[1]) && !mayBeShared)) continue;
     if (!byValues.has(ids.join())) byValues.set(ids.join(), source);
   }
   return [...byValues.values()].slice(0, SOURCES_MAX);
+}
+
+/** Whether the server has given each record an id of its own, as far as that can be told without a read. */
+export function hasDistinctIds(lab: Lab, pair: Pair): boolean {
+  const isId = ({ place, path }: IdSource): boolean =>
+    place !== 'sent' && (path.length === 0 || idRank(String(path.at(-1))) <= 2);
+  return idSources(lab, pair).some(isId);
 }
 
 function readCandidates(lab: Lab, specimen: Specimen, source: IdSource): Step[][] {

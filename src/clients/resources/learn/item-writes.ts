@@ -1,6 +1,7 @@
 /** What the experiments on updates and deletes share: where they may write, and how they send a version. */
 import type { Attempt } from '../../link.ts';
 import type { Step } from '../../protocol.ts';
+import { placeholdersIn } from '../../template.ts';
 import { HEADERS, writablePath } from './conventions.ts';
 import { extended, type Lab, lastResponse } from './lab.ts';
 
@@ -27,4 +28,13 @@ export function versionedSteps(lab: Lab, write: Step, rejection: Attempt): Step[
 /** The position of the step that changes the record, which a read may precede and a poll may follow. */
 export function writeIndex(steps: readonly Step[]): number {
   return steps.findLastIndex(({ request = '', until }) => until === undefined && !/^GET\s/.test(request));
+}
+
+/** With the create's idempotency key, a server would take each update of a record for a retry. */
+export function inheritedHeaders({ headers = {} }: Step): Step['headers'] {
+  const inherited = Object.entries(headers).filter(
+    ([header, value]) =>
+      !/^if-none-match$/i.test(header) && !placeholdersIn(value).some(({ name }) => /^key\b/.test(name)),
+  );
+  return inherited.length === 0 ? undefined : Object.fromEntries(inherited);
 }

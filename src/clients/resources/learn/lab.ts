@@ -12,6 +12,7 @@ import { nowMs, sleep } from '../../timers.ts';
 import type { ResourceOperation } from '../descriptions.ts';
 import type { RecordId, Resource, ResourceArguments, ResourceAttempt } from '../resource.ts';
 import type { ResourceSession } from '../resource-session.ts';
+import type { CreateGuard } from './create-guard.ts';
 
 export type Description = ResourceDescription<Step>;
 export type Facts = Partial<Description>;
@@ -69,19 +70,27 @@ export class Lab {
   readonly moveResponses: unknown[] = [];
   /** All requests but lists, the oldest first. */
   readonly sent: Sent[] = [];
+  readonly guard: CreateGuard;
   draft: Description;
   readonly #session: Session;
   /** The first link is the one in use. */
   readonly #links: Link[];
   readonly #pausesMs = new Map<string, readonly number[]>();
 
-  constructor(session: Session, links: readonly Link[], name: string, signal: AbortSignal | undefined) {
+  constructor(
+    session: Session,
+    links: readonly Link[],
+    name: string,
+    signal: AbortSignal | undefined,
+    guardOf: (lab: Lab) => CreateGuard,
+  ) {
     this.#session = session;
     this.#links = [...links];
     this.name = name;
     this.resources = session.resources!;
     this.given = this.resources.given[name]!;
     this.draft = this.given;
+    this.guard = guardOf(this);
     this.limits = { signal, timeoutMs: REQUEST_TIMEOUT_MS };
   }
 
@@ -164,7 +173,9 @@ export class Lab {
     const creation = await this.#send('create', { key, fields }, candidate);
     const sent = isAccepted(creation) ? this.resource.body(fields, key, this.link.node) : undefined;
     const specimen = { key, sent, creation, fields, id: creation.id };
-    if (isAccepted(creation)) this.specimens.add(specimen);
+    if (!isAccepted(creation)) return specimen;
+    this.specimens.add(specimen);
+    await this.guard.checkId(specimen);
     return specimen;
   }
 
@@ -272,7 +283,9 @@ function address({ id, key, fields }: Specimen): ResourceArguments {
 /** Whether the user has given only a method and a path, and so has left the body to learn. */
 export function lacksBody([step, other]: readonly Step[]): boolean {
   const { json, form, body, graphql, sql } = step ?? {};
-  const hasFields = placeholdersIn(step).some(({ name }) => /^(record|changes)\b/.test(name));
+  // In `PUT /pages/{record.name}`, the field only names the record, whose other fields still need a body.
+  const request = step?.request?.replace(/^(?!GET\s)[^?]*/, (path) => path.replaceAll('{record.', '{'));
+  const hasFields = placeholdersIn({ ...step, request }).some(({ name }) => /^(record|changes)\b/.test(name));
   return !hasFields && (other ?? json ?? form ?? body ?? graphql ?? sql) === undefined;
 }
 

@@ -5,7 +5,7 @@
  */
 import type { ExampleRecord } from '../../../target/resource-description.ts';
 import type { Step } from '../../protocol.ts';
-import { isObject } from '../../template.ts';
+import { isObject, placeholdersIn } from '../../template.ts';
 import type { ResourceOperation } from '../descriptions.ts';
 import type { Wrapper } from './conventions.ts';
 import { hasResult, idFrom, type Pair, type Sighting } from './identity.ts';
@@ -19,7 +19,7 @@ import {
   withPart,
 } from './json-search.ts';
 import { described, extended, type Lab, lacksBody } from './lab.ts';
-import { exampleWithOwnIds } from './sent-ids.ts';
+import { exampleWithOwnKeys } from './sent-ids.ts';
 
 /** The templates of the bodies that an update may need. */
 export interface BodyFormat {
@@ -42,18 +42,20 @@ interface Shape {
 }
 
 /** `plain` has the fields of the given example in which no read has shown a mark. */
-export function learnLayout(
+export async function learnLayout(
   lab: Lab,
   wrapper: Wrapper,
   pair: Pair,
   sighting: Sighting,
   plain: readonly string[],
-): BodyFormat {
+): Promise<BodyFormat> {
   const { action, steps, source, idPlace, attempt } = sighting;
   const { given } = lab;
   // The user's own templates refer to the example as it is.
   const hasBody = (action: ResourceOperation): boolean => !lacksBody(lab.steps(action, given));
-  const isFixed = hasBody('create') || hasBody('update') || hasBody('conditionalUpdate');
+  const isFixed = (['create', 'update', 'conditionalUpdate'] as const).some(
+    (action) => hasBody(action) || placeholdersIn(given[action]).some(({ name }) => /^record\b/.test(name)),
+  );
   const root = recordRoot(lab, sighting, isFixed);
   const paths = new Map<string, string>();
   for (const [field, place] of sighting.places) {
@@ -71,8 +73,10 @@ export function learnLayout(
     throw lab.misfit('fields', [pair[0].creation, attempt], problem);
   }
   const dropped = lab.fields.filter((field) => !paths.has(field));
-  const shape = shapeFor(exampleWithOwnIds(lab, dropped), paths, wrapper);
-  const unmarked = plain.map((field) => learnedPath(field, shape)).join(', ');
+  // The server has accepted marks in these fields, so they need not repeat a value that may be a key.
+  const isRisky = dropped.length > 0 && (await lab.guard.objection([...paths.keys()])) !== undefined;
+  const shape = shapeFor(exampleWithOwnKeys(lab, dropped, isRisky), paths, wrapper);
+  const unmarked = (isRisky ? [] : plain).map((field) => learnedPath(field, shape)).join(', ');
   if (unmarked) lab.note(`these fields keep the example's value, since no other was read back: ${unmarked}`);
   const hasId = idPlace !== undefined && commonPrefix([root, idPlace]).length === root.length;
   const id = given.id ?? (hasId ? dotted(idPlace.slice(root.length)) : 'id');
@@ -92,6 +96,7 @@ export function learnLayout(
     read: false,
     [action]: described(hasResult(steps) ? steps : extended(steps, -1, resultAt(root))),
   });
+  lab.guard.noteProof(isRisky ? [...paths.keys(), ...dropped] : [...paths.keys()]);
   for (const specimen of lab.specimens) {
     specimen.id = idFrom(lab, source, specimen);
     const kept = Object.entries(specimen.fields).filter(([field]) => paths.has(field));

@@ -1,73 +1,15 @@
 import fc from 'fast-check';
-import * as v from 'valibot';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { scaled } from '../../../../test/tiers.ts';
-import { clientsProblem } from '../../../catalog/client-problems.ts';
-import { DESCRIPTIONS } from '../../../catalog/client-schema.ts';
 import { resourceShapes } from '../../../target/resource-shapes.ts';
-import { Link } from '../../link.ts';
-import { parseBody } from '../../result.ts';
-import { sectionsOf } from '../../sections.ts';
-import { Session } from '../../session.ts';
-import { fillData, fillFields, fillText } from '../../template.ts';
-import { learnResources } from './learn.ts';
 import { overreach } from './overreach.ts';
 import { EXAMPLE, MockApi, STYLES } from './testing/mock-api.ts';
+import { checked, skipPauses } from './testing/mock-session.ts';
 
-const PAUSE_MS_MAX = 5000;
-
-// A pause ends at once and advances the clock. A longer timer is the timeout of a request, and never fires.
-beforeEach(() => {
-  let nowMs = 0;
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-  vi.stubGlobal('setTimeout', (resume, delayMs) => {
-    if (delayMs > PAUSE_MS_MAX) return;
-    nowMs += delayMs;
-    queueMicrotask(resume);
-  });
-  return () => {
-    clock.mockRestore();
-    vi.unstubAllGlobals();
-  };
-});
+beforeEach(skipPauses);
 
 const PATH = '/api/notes';
-const NODE = { id: 'n1', nodes: [], settings: {} };
-
-function mockRequest(respond, step, variables) {
-  const [method, path] = step.request.split(' ');
-  const url = new URL(step.link ?? fillText(path, variables), 'http://app');
-  if (!step.link)
-    for (const each of Object.entries(fillFields(step.query, variables))) url.searchParams.set(...each);
-  const headers = Object.fromEntries(
-    Object.entries(fillFields(step.headers, variables)).map(([name, value]) => [name.toLowerCase(), value]),
-  );
-  const body = fillData(step.json, variables);
-  const send = async () => {
-    const [status, data, responseHeaders = {}] = respond({ method, url, headers, body });
-    const text = JSON.stringify(data) ?? '';
-    return { status, isSuccess: status < 300, headers: responseHeaders, text, body: parseBody(text) };
-  };
-  return { text: `${method} ${url.pathname}${url.search}`, isReadOnly: method === 'GET', send };
-}
-
-/** Validates the resources as a target file's would be, and checks them against the server. */
-async function checked(resources, respond) {
-  const description = { http: { resources } };
-  v.parse(DESCRIPTIONS.resources, description);
-  expect(clientsProblem({ resources: description }, { settings: [], ports: { '': [80] } })).toBeUndefined();
-  const session = new Session(
-    { workload: 'resources', description, sections: sectionsOf('resources', description) },
-    {},
-  );
-  session.connect = async () => ({
-    isOpen: true,
-    close() {},
-    request: (...all) => mockRequest(respond, ...all),
-  });
-  return learnResources(session, [new Link(session, NODE)]);
-}
 
 /** `intercept` can answer in place of the application, to which `pass` hands a request. */
 async function learnedFrom({ style, given, intercept }) {

@@ -12,6 +12,7 @@ import { markFormat } from '../marks.ts';
 import { fieldAt } from '../paths.ts';
 import { learnConditionalUpdate } from './conditional-update.ts';
 import { learnCreateAndRead } from './create.ts';
+import { CreateGuard } from './create-guard.ts';
 import { learnDelete } from './delete.ts';
 import { mentionsId } from './identity.ts';
 import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
@@ -48,11 +49,14 @@ export async function learnResources(
   signal?: AbortSignal,
   { onResource, skipsPages = false }: LearningOptions = {},
 ): Promise<Learning | (Misfit & ResourceFindings)> {
-  const labs = Object.keys(session.resources!.given).map((name) => new Lab(session, links, name, signal));
+  const labs = Object.keys(session.resources!.given).map(
+    (name) => new Lab(session, links, name, signal, (lab) => new CreateGuard(lab)),
+  );
   const misfits: Misfit[] = [];
   for (const lab of labs) {
     if (!signal?.aborted) onResource?.(lab.name);
     const misfit = await misfitIn(() => learnResource(lab, misfits, skipsPages));
+    if (misfit?.mayHaveOverwritten) return afterOverwrite(misfit);
     if (misfit !== undefined) misfits.push(misfit);
   }
   // Children come after their parents, and must be deleted before them.
@@ -61,6 +65,11 @@ export async function learnResources(
   const learned = Object.fromEntries(fitting.map(({ name, draft }) => [name, inOrder(draft)]));
   const notes = fitting.flatMap((lab) => [...lab.notes]);
   return misfits.length === 0 ? { learned, notes } : { ...misfits[0]!, learned, notes, misfits };
+}
+
+/** Nothing is deleted, since the record may now have our marks, or be the child of one of our records. */
+function afterOverwrite(misfit: Misfit): Misfit & ResourceFindings {
+  return { ...misfit, learned: {}, notes: [], misfits: [misfit] };
 }
 
 async function misfitIn(experiments: () => Promise<void>): Promise<Misfit | undefined> {
@@ -102,12 +111,13 @@ async function createParent(lab: Lab): Promise<void> {
 
 /** The list finds the records whose ids are unknown or have moved. */
 async function cleanUp(lab: Lab): Promise<void> {
-  if (!lab.draft.delete || lab.draft.id === undefined)
-    return lab.note('the records that the check created remain');
+  if (!lab.draft.delete || !lab.guard.isProven) return lab.note('the records that the check created remain');
   const [any] = lab.specimens;
   const remove = async (specimen: Specimen): Promise<void> => {
-    const attempt = await lab.change('delete', specimen);
-    if (attempt && attempt.completion.type !== 'ok') lab.note('some records that the check created remain');
+    const isUsers = lab.guard.existed(specimen.id);
+    const attempt = isUsers ? undefined : await lab.change('delete', specimen);
+    if (isUsers || (attempt && attempt.completion.type !== 'ok'))
+      lab.note('some records that the check created remain');
   };
   for (const specimen of lab.specimens) await remove(specimen);
   if (any === undefined || !lab.draft.list) return;

@@ -207,7 +207,7 @@ function withFields(steps: readonly Step[], fields: Step): Step[] {
   return steps.with(-1, { ...last, ...fields, ...query });
 }
 
-function pagingCandidates({ body, headers }: Response, list: Step, id: string, sizeName = ''): Step[] {
+export function pagingCandidates({ body, headers }: Response, list: Step, id: string, sizeName = ''): Step[] {
   const outside = leavesIn(body).filter(
     ({ path, value }) => value && path.every((n) => typeof n === 'string'),
   );

@@ -4,7 +4,7 @@
  */
 import type { ExampleRecord } from '../../../target/resource-description.ts';
 import { requestLine } from '../../http/message.ts';
-import { markFormat } from '../marks.ts';
+import { markFormat, textWithToken } from '../marks.ts';
 import { fieldAt, withField } from '../paths.ts';
 import { idRank } from './conventions.ts';
 import { commonPrefix, leavesIn, segmentsIn } from './json-search.ts';
@@ -28,18 +28,17 @@ export function isSentId(lab: Lab, field: string): boolean {
   return isInPath || field === id || name === id || idRank(name) === 1;
 }
 
-/** The given example, in which each id among the `unmarked` fields is unique to its record. */
-export function exampleWithOwnIds(lab: Lab, unmarked: readonly string[]): ExampleRecord {
+/** The given example, in which the ids among the `unmarked` fields, or all of them, differ by record. */
+export function exampleWithOwnKeys(lab: Lab, unmarked: readonly string[], isForAll: boolean): ExampleRecord {
   let { example } = lab.given;
-  for (const field of unmarked.filter((each) => isSentId(lab, each))) {
+  for (const field of unmarked.filter((each) => isForAll || isSentId(lab, each))) {
     const value = fieldAt(example, field);
     const format = markFormat(value) ?? 'text';
     const isDigits = format === 'integer' && typeof value === 'string';
-    example = withField(
-      example,
-      field,
-      isDigits ? '{key.number|string}' : KEY_PLACEHOLDERS[format],
-    ) as ExampleRecord;
+    let key: string = isDigits ? '{key.number|string}' : KEY_PLACEHOLDERS[format];
+    // A text such as an e-mail address must keep its format.
+    if (format === 'text' && !isSentId(lab, field)) key = textWithToken(String(value).toLowerCase(), key);
+    example = withField(example, field, key) as ExampleRecord;
   }
   return example;
 }

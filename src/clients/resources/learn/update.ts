@@ -5,7 +5,7 @@ import { placeholdersIn } from '../../template.ts';
 import type { ResourceAttempt } from '../resource.ts';
 import { HEADERS, UNSUPPORTED, UPDATE_METHODS } from './conventions.ts';
 import { markPlaces } from './identity.ts';
-import { itemPath, VERSION_REQUIRED, versionedSteps } from './item-writes.ts';
+import { inheritedHeaders, itemPath, VERSION_REQUIRED, versionedSteps } from './item-writes.ts';
 import { dotted, leavesIn, partAt } from './json-search.ts';
 import { described, extended, type Lab, lacksBody, lastResponse, type Specimen } from './lab.ts';
 import type { BodyFormat } from './layout.ts';
@@ -117,15 +117,6 @@ export function marksToSend(
 
 export function newMutableMarks(lab: Lab): WrittenFields {
   return lab.newMarks(lab.fields.filter((field) => !lab.draft.immutable?.includes(field)));
-}
-
-/** With the create's idempotency key, a server would take each update of a record for a retry. */
-function inheritedHeaders({ headers = {} }: Step): Step['headers'] {
-  const inherited = Object.entries(headers).filter(
-    ([header, value]) =>
-      !/^if-none-match$/i.test(header) && !placeholdersIn(value).some(({ name }) => /^key\b/.test(name)),
-  );
-  return inherited.length === 0 ? undefined : Object.fromEntries(inherited);
 }
 
 class UpdateSearch {
