@@ -8,6 +8,35 @@ function check(list: readonly Line[], faults: readonly FaultRecord[] = [faultOf(
   return availability({ boundMs: 1000 }).check(historyOf(lines(list)), contextOf({ faults }));
 }
 
+describe('beside a rate limit', () => {
+  const limited = (fromMs: number) => [fromMs, 'rate-limited'] as const;
+  const failed = (fromMs: number) => [fromMs, 'connection-refused'] as const;
+  const served = (fromMs: number) => [fromMs, undefined] as const;
+
+  it.each([
+    [
+      'early failures prove nothing',
+      [failed(510), failed(520), failed(530), limited(540), served(5000)],
+      'unknown',
+    ],
+    ['nor do two bursts', [failed(510), limited(540), failed(1400), failed(1410), served(1600)], 'unknown'],
+    [
+      'failures between all pauses do',
+      [510, 2510, 4510].flatMap((ms) => [failed(ms), limited(ms + 10)]),
+      false,
+    ],
+    ['a limit that ends is valid', [served(510), limited(520), limited(3000), served(5000)], true],
+    ['a limit that lasts is not', [served(510), limited(520), limited(3000), limited(5000)], 'unknown'],
+  ])('%s', (_, ops, valid) => {
+    const specs = [served(0), ...ops].map(([fromMs, error], process) => ({
+      ...{ process, f: 'read', value: null, fromMs, toMs: fromMs + 5 },
+      ...(error && { outcome: 'fail', error }),
+    }));
+    const context = contextOf({ faults: [faultOf(100, 500)] });
+    expect(availability({ boundMs: 1000 }).check(historyOf(specs), context).valid).toBe(valid);
+  });
+});
+
 describe('availability', () => {
   it('holds if an operation invoked after the last heal succeeds in time', () => {
     const result = check(

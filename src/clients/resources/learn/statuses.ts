@@ -27,7 +27,7 @@ function learnRepeat(lab: Lab, action: ResourceOperation): void {
   const at = writeIndex(steps);
   const write = steps[at];
   if (write === undefined || !isIdempotentWrite(write) || write.proxyMayRepeat !== undefined) return;
-  if (lab.steps(action, lab.given).some(hasRejections)) return;
+  if (lab.steps(action, lab.given).filter(isIdempotentWrite).some(hasRejections)) return;
   if (hasRejections(write) || hasUnusualRepeat(lab, action))
     lab.learn({ [action]: described(steps.with(at, { ...write, proxyMayRepeat: true })) });
 }
