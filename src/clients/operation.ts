@@ -219,13 +219,15 @@ export class Operation {
       return { type: 'fail', error: 'rate-limited' };
     if (declared !== undefined) return { type: 'fail', error: REJECTIONS[declared] };
     const canFail = this.#canFail(isTransaction);
+    const isAwaited = this.#polls(step) && is('until');
     const implied = REJECTION_NAMES.find(
       (name) =>
+        !isAwaited &&
         (step.expect ?? step[name]) === undefined &&
         matches(step.defaults?.[name], response, this.#variables),
     );
     if (implied !== undefined) return defaultFailure(implied, canFail);
-    const isSuccess = response.isSuccess || (this.#polls(step) && is('until'));
+    const isSuccess = response.isSuccess || isAwaited;
     if (step.expect === undefined ? isSuccess : is('expect')) return undefined;
     if (response.definite !== undefined && canFail) return { type: 'fail', error: response.definite };
     if (response.isSuccess) throw new Unexpected('the response does not match "expect"');

@@ -32,6 +32,17 @@ it.each([
   for (const error of errors) expect(user.read('runs/latest/history.jsonl')).toContain(`"${error}"`);
 });
 
+it('a delete that polls until its record is gone is definite', async () => {
+  const steps = ['DELETE /items/{id}', { request: 'GET /items/{id}', until: 404 }];
+  const items = { ...ITEMS.resources['/items'], delete: steps };
+  const { exitCode, text, user } = await tested(
+    'deletes-later',
+    resources({ resources: { '/items': items } }),
+  );
+  expect(exitCode, text).toBe(0);
+  expect(user.read('runs/latest/history.jsonl')).not.toMatch(/"accepted"|"client-error"/);
+});
+
 it.each([
   ['loses-creates', 'lost-create'],
   ['loses-updates', 'resources:'],
