@@ -26,6 +26,8 @@ jobs:
           init-shell: none
       # The comparisons with other checkers are skipped here. The nightly workflow fetches their corpora.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
+      - run: sudo bash .github/actions/suite/pack.sh runs .cache/results
+        if: failure()
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -31,6 +31,8 @@ jobs:
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run all
         env:
           FAULTLINE_CORPORA: .cache/corpora
+      - run: sudo bash .github/actions/suite/pack.sh runs .cache/results
+        if: always()
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -18,9 +18,9 @@ function read(file: string): string {
 it('the action saves the history and uploads the reports even if the job is cancelled', () => {
   const { steps } = parse(read(`${ACTION}/action.yml`)).runs;
   const saving = steps.filter(({ uses, run }) =>
-    /remember\.sh|cache\/save|upload-artifact/.test(uses ?? run),
+    /remember\.sh|pack\.sh|cache\/save|upload-artifact/.test(uses ?? run),
   );
-  expect(saving.map((step) => step.if)).toEqual(Array(3).fill(expect.stringMatching(/^always\(\)/)));
+  expect(saving.map((step) => step.if)).toEqual(Array(4).fill(expect.stringMatching(/^always\(\)/)));
 });
 
 it('the Docker suite runs every workload of every target, with faults and without', async () => {

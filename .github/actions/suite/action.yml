@@ -50,7 +50,7 @@ runs:
         SHARDS: ${{ inputs.shards }}
         NIGHT: ${{ inputs.night }}
         COMMAND: ${{ inputs.command }}
-    # The next three steps also run if the job is cancelled or times out. The history is small, and is saved
+    # The next four steps also run if the job is cancelled or times out. The history is small, and is saved
     # before the upload, because GitHub then allows only a few more minutes.
     - if: always() && inputs.shard == '' && steps.run.outputs.code == ''
       shell: bash
@@ -60,6 +60,9 @@ runs:
       with:
         path: faultline-previous
         key: faultline-${{ inputs.history }}:${{ github.run_id }}-${{ github.run_attempt }}
+    - if: always() && steps.run.outputs.code == ''
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/pack.sh" faultline-night
     - uses: actions/upload-artifact@v7
       if: always()
       with:

@@ -39,5 +39,6 @@ esac
 # The merge job reports the failures of all shards.
 if [ -n "${SHARD:-}" ] && [ "$verdict" != failed ]; then code=0; fi
 if [ -z "${SHARD:-}" ]; then bash "$(dirname "${BASH_SOURCE[0]}")/remember.sh"; fi
+bash "$(dirname "${BASH_SOURCE[0]}")/pack.sh" "$out"
 echo "faultline: the verdict is $verdict"
 printf 'code=%s\nverdict=%s\n' "$code" "$verdict" >>"${GITHUB_OUTPUT:-/dev/null}"
