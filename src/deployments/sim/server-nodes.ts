@@ -1,6 +1,6 @@
 /** The nodes of a server target. Each command of a node runs on the runtime that accepts it. */
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Resolver from '../../clients/resolve-target.ts';
 import { READY_MADE } from '../../roles/index.ts';
 import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
@@ -57,7 +57,8 @@ export class ServerNodes implements NodeSet {
 
   async loadTarget(): Promise<ServerTarget> {
     const { targetPath, target } = this.#parts.spec;
-    const load = (file: string): Promise<unknown> => this.#parts.control.loader.import(file, targetPath);
+    const load = (file: string): Promise<unknown> =>
+      this.#parts.control.loader.import(pathToFileURL(file).href, targetPath);
     const { resolvedFrom } = target as Partial<Resolver.ResolvedTarget>;
     const resolver = resolvedFrom === undefined ? undefined : ((await load(RESOLVER)) as typeof Resolver);
     if (resolvedFrom) return resolver!.targetFrom(resolvedFrom, READY_MADE);

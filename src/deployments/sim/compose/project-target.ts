@@ -1,6 +1,6 @@
 /** Evaluates the clients and hooks of a project again, so that they use the simulated network and time. */
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as Described from '../../../clients/described-client.ts';
 import type { NodeProgram } from '../../../runtimes/node/program.ts';
 import type { ClientDescription } from '../../../target/client-description.ts';
@@ -21,7 +21,8 @@ type Exported = Given & { readonly default?: Given };
 export async function loadProjectTarget(spec: ClusterSpec, control: NodeProgram): Promise<ServerTarget> {
   const target = composeTarget(spec.target);
   const { inFile, ports, hasModule } = target.stack.clients;
-  const load = (file: string): Promise<unknown> => control.loader.import(file, spec.targetPath);
+  const load = (file: string): Promise<unknown> =>
+    control.loader.import(pathToFileURL(file).href, spec.targetPath);
   const exported = hasModule ? ((await load(spec.targetPath)) as { default: Exported }).default : undefined;
   const { setUp, role, clients: inModule = {} } = exported?.default ?? exported ?? {};
   const all = { ...inFile, ...inModule };
