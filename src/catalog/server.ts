@@ -54,6 +54,7 @@ const COMMAND = pluginFields(
     secretFiles: names,
     prepare: v.optional(listOf(argv)),
     environment: v.optional(v.record(v.string(), v.optional(argument))),
+    workingDirectory: v.optional(text),
     refusesRoot: v.optional(flag),
     runtime,
     nativeFallback,

@@ -59,11 +59,22 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
     );
   const description = {
     name: path.basename(file),
-    ...given,
+    ...withInheritedDirectory(given),
     clients: withProgramsIn(path.dirname(file), clients),
     ...(from !== undefined && { install: { ...install, from: path.resolve(path.dirname(file), from) } }),
   };
   return targetFrom(description, READY_MADE);
+}
+
+/** `workingDirectory` beside `roles` is the default of each role that has a command of its own. */
+function withInheritedDirectory(given: TargetDescription): TargetDescription {
+  const { workingDirectory, ...rest } = given;
+  if (workingDirectory === undefined || given.roles === undefined) return given;
+  const roles = Object.entries(given.roles).map(([name, role]) => [
+    name,
+    isReadyMade(role) ? role : { workingDirectory, ...role },
+  ]);
+  return { ...rest, roles: Object.fromEntries(roles) };
 }
 
 /** `use` at the top stands for one role with that name. */
@@ -110,6 +121,7 @@ function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): 
   const all = [...known, 'data', ...Object.keys(lists)];
   yield* testsProblems(given, [...known, ...Object.keys(lists)]);
   if (roles === undefined) yield* nodeProblems(given as NodeDescription, all, []);
+  else yield* directoryProblems(given.workingDirectory, all, []);
   for (const [name, role] of Object.entries(roles ?? {}))
     yield* isReadyMade(role)
       ? readyMadeProblems(role, all, pathOf(name))
@@ -177,8 +189,26 @@ function* nodeProblems(node: NodeDescription, known: readonly string[], at: Path
       )
     )
       yield problemAt(field, "is not run by a shell; for its operators, write [sh, -c, '…']");
+  yield* directoryProblems(node.workingDirectory, usable, at);
   const outside = Object.keys(files).find((name) => path.join('.', name).split(path.sep)[0] === '..');
   if (outside !== undefined)
     yield problemAt('files', `must stay inside the data directory, and "${outside}" does not`);
   if (ready !== undefined && ports.length === 0) yield problemAt('ready', 'needs "ports"');
+}
+
+/** A reader could take a relative path to start at the target file, or at the data directory. */
+function* directoryProblems(
+  directory: string | undefined,
+  known: readonly string[],
+  at: Path,
+): Generator<Problem, void> {
+  if (directory === undefined) return;
+  const field = [...at, 'workingDirectory'];
+  yield* placeholderProblems(directory, known, field);
+  if (/^(\/|\{(dir|data|settings\..+|env\..+)\})/.test(directory)) return;
+  const example = directory === '.' ? '{dir}' : `{dir}/${directory}`;
+  yield {
+    path: field,
+    message: `${dottedPath(field)} must start with {dir}, {data} or /, as in '${example}'`,
+  };
 }

@@ -24,6 +24,7 @@ const NODE = {
   count: v.optional(integerFrom(1)),
   ports: v.optional(listOf(port)),
   environment: v.optional(v.record(v.string(), scalar)),
+  workingDirectory: v.optional(text),
   files: v.optional(v.record(v.string(), v.string())),
   prepare: v.optional(listOf(words)),
   beside: v.optional(listOf(words)),
@@ -103,6 +104,7 @@ export function targetSchemas(
   const withRoles = {
     roles: v.record(v.string(), ROLE),
     clientRole: v.optional(text),
+    workingDirectory: NODE.workingDirectory,
     clients,
     ...shortForm,
     ...COMMON,

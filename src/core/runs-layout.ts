@@ -4,6 +4,8 @@
 export const RUNS_DIR = 'runs';
 /** In the directory of the runs. */
 export const SUITES_DIR = 'suites';
+/** In the directory of the runs: a real cluster that is not stored, such as that of a client's check. */
+export const UNSTORED_RUN_PREFIX = 'unstored-run-';
 
 /** The name of a run or a suite begins with the time of its start. */
 export function isRunName(name: string): boolean {

@@ -78,6 +78,11 @@ export interface ClusterSpec {
   readonly recordTrace?: boolean;
   /** Directory for data and logs of this run, for deployments that need one. */
   readonly runDir: string;
+  /**
+   * If `runDir` is empty: the directory of the stored runs, beside which the temporary one goes. A tool that
+   * searches upwards from the data directory, as npm and rake do, then finds what it finds in a stored run.
+   */
+  readonly runsDir?: string | undefined;
   /** Set if further real runs follow this one. */
   readonly series?: RunSeries | undefined;
   /** Receives each line that a node logs, as it comes. */

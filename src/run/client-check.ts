@@ -23,6 +23,7 @@ import {
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { PassRecord } from './checked-clients.ts';
+import { maskOf } from './mask.ts';
 import { withNativeFallback } from './native-fallback.ts';
 import { UserErrors } from './user-errors.ts';
 import { UserFileChanged } from './user-file-backup.ts';
@@ -108,13 +109,16 @@ export async function resourceFindings(
  */
 export async function unlearnedReason(
   cluster: Cluster,
-  request: Pick<CheckRequest, 'scenario' | 'signal'>,
+  request: Pick<CheckRequest, 'scenario' | 'signal' | 'catalog'>,
   parts: Parts,
 ): Promise<string | undefined> {
   const described = describedClientOf(parts.target.plugin, parts.workload.name);
   if (described?.resources === undefined || request.scenario.resources !== undefined) return undefined;
   await ask(cluster, request, parts, CHECK_CLIENT);
-  const cause = exitDuringCheck(cluster) ?? 'the check of the client did not finish on its own cluster';
+  const failure = (await checkFailures(request.catalog)).get(request.scenario.target);
+  const cause =
+    exitDuringCheck(cluster) ??
+    `the check of the client did not finish on its own cluster${failure === undefined ? '' : `: ${failure}`}`;
   return `the resources could not be learned: ${cause}`;
 }
 
@@ -126,10 +130,21 @@ function exitDuringCheck({ exits }: Cluster): string | undefined {
 /** The cluster of a check did not start, or one of its nodes exited. */
 class SystemFailure extends FaultlineError {}
 
-export function unlessSystemFails<T>(check: Promise<T>): Promise<T | undefined> {
-  return check.catch((error: unknown) => {
-    if (error instanceof SystemFailure) return undefined;
-    throw error;
+/** By target, the error of the last check if its cluster failed. That cluster leaves no logs. */
+export function checkFailures(catalog: Catalog): Promise<Map<string, string>> {
+  return catalog.once('failures of checks', async () => new Map());
+}
+
+export async function unlessSystemFails<T>(
+  { scenario, catalog }: CheckRequest,
+  check: () => Promise<T>,
+): Promise<T | undefined> {
+  const failures = await checkFailures(catalog);
+  failures.delete(scenario.target);
+  return check().catch((error: unknown) => {
+    if (!(error instanceof SystemFailure)) throw error;
+    failures.set(scenario.target, error.message);
+    return undefined;
   });
 }
 
@@ -169,6 +184,9 @@ async function checkClient(request: CheckRequest, parts: Parts, record: PassReco
   record.remove();
   const misfit = await misfitIn(request, parts, CHECK_CLIENT);
   if (misfit === null) record.write();
+  const failure = (await checkFailures(request.catalog)).get(request.scenario.target);
+  if (failure !== undefined)
+    request.onNote?.(`the client is not checked, because its own cluster failed: ${failure}`);
   return misfit;
 }
 
@@ -181,7 +199,7 @@ export function throwIfMisfit({ target, workload }: Parts, misfit: Finding): voi
 }
 
 function misfitIn(request: CheckRequest, parts: Parts, f: string): Promise<Finding> {
-  return unlessSystemFails(ownClusterReply<Misfit | null>(request, parts, f));
+  return unlessSystemFails(request, () => ownClusterReply<Misfit | null>(request, parts, f));
 }
 
 /** Invokes a function of the described client on a cluster of its own. */
@@ -260,7 +278,11 @@ async function askOwnCluster<T>(
     if (!isOfSystem || error instanceof BadInputError) throw error;
     if (request.signal?.aborted) return undefined;
     if (!error.message.includes(setUpNameOf(parts.workload.name)))
-      throw new SystemFailure('node-died', error.message, error);
+      throw new SystemFailure(
+        'node-died',
+        maskOf(parts.target.plugin, parts.workload.name).text(error.message),
+        error,
+      );
     const advice = 'if the system has started, the address or a step of the description is the likely cause';
     throw new BadInputError('client-misfit', `${error.message}; ${advice}`, error);
   } finally {

@@ -1,5 +1,7 @@
 /** What a deployment needs to know of a scenario to start its cluster. */
 import { bundleWhole } from '../catalog/module.ts';
+import type { ResolvedTarget } from '../clients/resolve-target.ts';
+import { RUNS_DIR } from '../core/runs-layout.ts';
 import { loadMsOf, type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { scenarioSettings } from '../core/setting.ts';
 import type { ClusterSpec } from '../deployments/deployment.ts';
@@ -38,6 +40,7 @@ export function clusterSpec(scenario: Scenario, parts: Parts, userErrors: UserEr
     selectedNodes: parts.eligibleNodes ?? undefined,
     loadMs: loadMsOf(withFirstRecovery(scenario)),
     runDir: '',
+    runsDir: (parts.target.plugin as Partial<ResolvedTarget>).resolvedFrom ? RUNS_DIR : undefined,
     onLog() {},
     onUserError: (thrown) => userErrors.recordUncaught(thrown),
   };

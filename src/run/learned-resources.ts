@@ -9,7 +9,13 @@ import { settingValues } from '../core/setting.ts';
 import { describedClientOf, type ResourceFindings } from '../target/described-client.ts';
 import type { LearnedResources } from '../target/resource-description.ts';
 import type { Parts } from './assemble.ts';
-import { type CheckRequest, resourceFindings, throwIfMisfit, unlessSystemFails } from './client-check.ts';
+import {
+  type CheckRequest,
+  checkFailures,
+  resourceFindings,
+  throwIfMisfit,
+  unlessSystemFails,
+} from './client-check.ts';
 
 /** The fields of a scenario that hold what was learned. Both are absent if the system did not start. */
 export type LearnedFields = Pick<Scenario, 'resources' | 'learning'>;
@@ -65,7 +71,10 @@ async function findingsOnce(request: LearningRequest, parts: Parts): Promise<Res
   const names = Object.keys(targetResources(parts)!);
   const onResource = (name: string): void =>
     request.onPhase?.(`checking the client: ${name} (${names.indexOf(name) + 1} of ${names.length})`);
-  checks.set(key, unlessSystemFails(resourceFindings({ ...request, learning: { onResource } }, parts)));
+  checks.set(
+    key,
+    unlessSystemFails(request, () => resourceFindings({ ...request, learning: { onResource } }, parts)),
+  );
   const findings = await checks.get(key);
   // A real system that did not start may start for the next seed.
   if (findings === undefined && (!parts.deployment.deterministic || request.signal?.aborted))
@@ -79,16 +88,22 @@ async function findingsOnce(request: LearningRequest, parts: Parts): Promise<Res
 export interface SharedCheck {
   readonly key: string;
   readonly findings: ResourceFindings | undefined;
+  /** The target, and the error of the check's cluster, if that failed. */
+  readonly failure?: readonly [string, string] | undefined;
 }
 
 /** Undefined unless this catalog has made the check of the scenario. */
 export async function sharedCheck(scenario: Scenario, catalog: Catalog): Promise<SharedCheck | undefined> {
   const checks = await checksIn(catalog);
   const key = checkKey(scenario);
-  return checks.has(key) ? { key, findings: await checks.get(key) } : undefined;
+  if (!checks.has(key)) return undefined;
+  const findings = await checks.get(key);
+  const error = (await checkFailures(catalog)).get(scenario.target);
+  return { key, findings, failure: error === undefined ? undefined : [scenario.target, error] };
 }
 
-export async function adoptCheck({ key, findings }: SharedCheck, catalog: Catalog): Promise<void> {
+export async function adoptCheck({ key, findings, failure }: SharedCheck, catalog: Catalog): Promise<void> {
+  if (failure !== undefined) (await checkFailures(catalog)).set(...failure);
   (await checksIn(catalog)).set(key, Promise.resolve(findings));
 }
 

@@ -53,7 +53,7 @@ export const SIMULATED_NET: unique symbol = Symbol.for('faultline.simulatedNet')
 /** A program and its arguments. No shell is involved. */
 export type CommandLine = readonly string[];
 
-/** How a node is started. Every program runs in the node's data directory. */
+/** How a node is started. */
 export interface ServerCommand {
   /** The server. It must stay in the foreground and log to standard output or standard error. */
   readonly run: CommandLine;
@@ -66,6 +66,11 @@ export interface ServerCommand {
   /** Programs to run in order in an empty data directory, before the first start. */
   readonly prepare?: readonly CommandLine[];
   readonly environment?: Readonly<Record<string, string>>;
+  /**
+   * Where every program runs, as an absolute path or relative to the data directory, which is the default.
+   * A directory inside the data directory is created. Any other must exist.
+   */
+  readonly workingDirectory?: string;
   /** The programs refuse to run as root. Under root they get a user namespace with another uid. */
   readonly refusesRoot?: boolean;
   /** Simulates a Node program on the native runtime, without trying the Node runtime first. */

@@ -10,7 +10,10 @@ export type Words = string | readonly Scalar[];
 /** How the nodes of one role run. Its texts may have placeholders. */
 export interface NodeDescription
   extends Pick<ServerRole, 'count' | 'ports' | 'after' | 'image' | 'restart'>,
-    Pick<ServerCommand, 'files' | 'refusesRoot' | 'runtime' | 'nativeFallback' | 'disk' | 'tornSectors'> {
+    Pick<
+      ServerCommand,
+      'files' | 'workingDirectory' | 'refusesRoot' | 'runtime' | 'nativeFallback' | 'disk' | 'tornSectors'
+    > {
   readonly run: Words;
   readonly beside?: readonly Words[];
   readonly prepare?: readonly Words[];

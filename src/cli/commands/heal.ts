@@ -2,11 +2,12 @@
  * `faultline heal`: cleans up after runs whose control process was killed. A run cleans up after itself, and
  * its watchdog does if it cannot; this command is for the case that the watchdog was killed too.
  */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
+import { UNSTORED_RUN_PREFIX } from '../../core/runs-layout.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import { healContext } from '../../deployments/kubernetes/removal.ts';
 import { healLeftovers } from '../../deployments/local.ts';
@@ -55,8 +56,12 @@ async function healDeployments(): Promise<string[]> {
 }
 
 function allDirs(runsDir: string): string[] {
-  const unstored = readdirSync(tmpdir(), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name.startsWith(UNSTORED_PREFIX))
-    .map((entry) => join(tmpdir(), entry.name));
-  return [...runNames(runsDir).map((name) => join(runsDir, name)), ...unstored];
+  const stored = runNames(runsDir).map((name) => join(runsDir, name));
+  return [...stored, ...dirsIn(tmpdir(), UNSTORED_PREFIX), ...dirsIn(runsDir, UNSTORED_RUN_PREFIX)];
+}
+
+function dirsIn(parent: string, prefix: string): string[] {
+  return (existsSync(parent) ? readdirSync(parent, { withFileTypes: true }) : [])
+    .filter((entry) => entry.isDirectory() && entry.name.startsWith(prefix))
+    .map((entry) => join(parent, entry.name));
 }

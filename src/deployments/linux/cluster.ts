@@ -4,8 +4,7 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, Link, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
@@ -55,6 +54,7 @@ import { installDirectoryOf } from './server/install-directory.ts';
 import { realRecovery, realSupervisor } from './server/supervision.ts';
 import { realTestExecutor } from './server/test-process.ts';
 import { startLimitS } from './start-timeout.ts';
+import { type TemporaryRunDirectory, temporaryRunDirectory } from './temporary-run-directory.ts';
 
 export class RealCluster implements Cluster {
   readonly nodes: readonly NodeId[];
@@ -371,12 +371,14 @@ class RunState {
   /** Nodes may exit because their peers have been stopped. */
   isClosing = false;
   readonly #spec: ClusterSpec;
+  readonly #temporary: TemporaryRunDirectory | undefined;
   #hasStarted = false;
 
   constructor(spec: ClusterSpec) {
     this.#spec = spec;
     this.versions = NodeVersions.of(spec);
-    this.runDir = resolve(spec.runDir === '' ? mkdtempSync(join(tmpdir(), 'faultline-')) : spec.runDir);
+    this.#temporary = spec.runDir === '' ? temporaryRunDirectory(spec.runsDir) : undefined;
+    this.runDir = this.#temporary?.path ?? resolve(spec.runDir);
     try {
       mkdirSync(join(this.runDir, 'data'), { recursive: true });
     } catch (error) {
@@ -418,7 +420,7 @@ class RunState {
 
   /** Removes the directory if it is a temporary one. */
   removeDirectory(): void {
-    if (this.#spec.runDir === '') rmSync(this.runDir, { recursive: true, force: true });
+    this.#temporary?.remove();
   }
 
   /** A client's exception is recorded as an exit. A `FaultlineError` also aborts the run. */

@@ -1,6 +1,6 @@
 /** The end of a container's log, for messages. */
 import type { Crash } from '../../core/crash.ts';
-import { EXIT_LINES, logTail, serverCrash } from '../server/exit-reason.ts';
+import { logTail, retainLine, serverCrash } from '../server/exit-reason.ts';
 import { loggedError } from '../server/uncaught-error.ts';
 
 const SHOWN_LINES = 5;
@@ -10,8 +10,7 @@ export class LastLines {
   readonly #lines: string[] = [];
 
   add(line: string): void {
-    this.#lines.push(line.slice(0, LINE_CHARS_MAX));
-    if (this.#lines.length > EXIT_LINES) this.#lines.shift();
+    retainLine(this.#lines, line.slice(0, LINE_CHARS_MAX));
   }
 
   crash(exitCode: number): Crash {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exitCodeText, exitReason, lastLogLines, logTail, serverCrash } from './exit-reason.ts';
+import { exitCodeText, exitReason, lastLogLines, logTail, retainLine, serverCrash } from './exit-reason.ts';
 
 it.each([
   [
@@ -135,4 +135,23 @@ it.each([
 it('the line before a signal is not the message of the crash', () => {
   for (const exit of [{ code: null, signal: 'SIGSEGV' }, { code: 139 }])
     expect(serverCrash(exit, ['compacting']).message).toBeUndefined();
+});
+
+it.each([
+  ['Ruby', "/gems/rake/error_handling.rb:7:in `run'"],
+  ['Ruby, indented', "\tfrom /app/config/boot.rb:3:in 'require'"],
+  ['PHP', '#4 /app/src/Kernel.php(12): boot()'],
+  ['.NET', '   at App.Program.Main() in /app/Program.cs:line 9'],
+  ['Elixir', '    (app 1.0.0) lib/app.ex:12: App.start/2'],
+])('shows the lines above a long backtrace of %s', (_, frame) => {
+  const lines: string[] = [];
+  for (const line of [
+    ...Array(70).fill('booting'),
+    'No such table: users',
+    ...Array(200).fill(frame),
+    '(see --trace)',
+  ])
+    retainLine(lines, line);
+  expect(exitReason('exit code 1', lines)).toContain('No such table: users');
+  expect(exitReason('exit code 1', lines.slice(0, -1))).toContain('No such table: users');
 });

@@ -4,14 +4,17 @@ import { type Crash, errorFields, messageTemplate, statusFields } from '../../co
 import { NOT_FOUND_STATUS } from '../../runtimes/script-problem.ts';
 import { loggedError, rustPanic, type UncaughtError } from './uncaught-error.ts';
 
-/** How many of the last log lines a caller should retain: a stack trace and its error's fields fit. */
-export const EXIT_LINES = 60;
+/** How many of the last log lines are retained: a stack trace and its error's fields fit. */
+const EXIT_LINES = 60;
 const SHOWN_LINES = 3;
 const SHOWN_CHARS_MAX = 600;
 /** How a shell or a container engine reports SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL, SIGSEGV and SIGTERM. */
 const SIGNAL_STATUSES = [132, 134, 135, 136, 137, 139, 143];
 /** Servers often log the error first, followed by many lines about shutting down. */
 const ERROR_LINE = /error|fatal|panic|fail|cannot|denied|invalid/i;
+/** A frame is indented and has a position, is numbered, or has only a position and a method. */
+const FRAME = /^\s+(at |\S.*(\.\w+:\d|line \d))|^#\d+ |:\d+:in [`'][^']*'$/;
+const FRAMES_KEPT_MAX = 30;
 const NPM_ERROR = /^npm (error|ERR!)( |$)/;
 const NPM_ERROR_FIELD = /^npm \S+\s*($|(code|syscall|path|errno) )/;
 
@@ -19,6 +22,13 @@ const NPM_ERROR_FIELD = /^npm \S+\s*($|(code|syscall|path|errno) )/;
 export const CLEAN_EXIT_HINT =
   '; a script can exit with 0 although its program failed; if nothing failed, ' +
   'note that a server must stay in the foreground';
+
+/** Adds a line to the last lines of a log. A long backtrace loses its middle, so that its error stays. */
+export function retainLine(lines: string[], line: string): void {
+  if (lines.push(line) <= EXIT_LINES) return;
+  const isInLongBacktrace = lines.slice(-FRAMES_KEPT_MAX).every((each) => FRAME.test(each));
+  lines.splice(isInLongBacktrace ? -FRAMES_KEPT_MAX / 2 : 0, 1);
+}
 
 export function exitCodeText(code: number | null): string {
   const meaning = code === NOT_FOUND_STATUS ? ', which usually means that a program was not found' : '';
@@ -30,7 +40,8 @@ export function exitReason(status: string, lines: readonly string[]): string {
   const error = loggedError(lines);
   if (error !== undefined) return crashReason(status, error);
   const last = withoutNpmDetails(lines).at(-1) ?? '';
-  if (ERROR_LINE.test(last)) return `${last.trim().slice(0, SHOWN_CHARS_MAX)} (${status})`;
+  if (ERROR_LINE.test(last) && !FRAME.test(last))
+    return `${last.trim().slice(0, SHOWN_CHARS_MAX)} (${status})`;
   return `${status}; ${lastLogLines(lines)}`;
 }
 
@@ -66,7 +77,11 @@ export function serverCrash(
 }
 
 export function lastLogLines(log: readonly string[]): string {
-  const lines = tellingLines(withoutNpmDetails(log));
+  const all = withoutNpmDetails(log);
+  const telling = tellingLines(all);
+  const heading = backtraceHeading(all, telling);
+  const rest = telling.filter((line) => !heading.includes(line));
+  const lines = heading.length === 0 ? telling : [...heading, '…', ...rest];
   return lines.length === 0 ? 'it logged nothing' : `last log lines: ${lines.join(' | ')}`;
 }
 
@@ -79,6 +94,20 @@ function tellingLines(lines: readonly string[]): string[] {
     (_, i) => errors.includes(i) || i === missing || i >= lines.length - SHOWN_LINES,
   );
   return shown.map((line) => line.slice(0, SHOWN_CHARS_MAX));
+}
+
+/**
+ * The lines above the last backtrace, unless the nearest one is among those `shown`. They have the error,
+ * whatever their words: rake prints `rake aborted!` and `No Rakefile found`, and then only frames.
+ */
+function backtraceHeading(lines: readonly string[], shown: readonly string[]): string[] {
+  const isFrame = (i: number): boolean => FRAME.test(lines[i] ?? '');
+  const start = lines.findLastIndex((_, i) => !isFrame(i - 1) && isFrame(i) && isFrame(i + 1));
+  const above = lines.filter((line, i) => i < start && line.trim() !== '').slice(-SHOWN_LINES);
+  // A line of carets ends a quote of the source.
+  const heading = above.slice(above.findLastIndex((line) => FRAME.test(line) || /^[\s^~]+$/.test(line)) + 1);
+  const cut = heading.map((line) => line.slice(0, SHOWN_CHARS_MAX));
+  return shown.includes(cut.at(-1) ?? '') ? [] : cut;
 }
 
 /** The last `count` lines. If those start within a stack trace, the line of its error precedes them. */

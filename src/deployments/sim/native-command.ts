@@ -19,6 +19,7 @@ const DIRECTORY_OPTIONS: ReadonlyMap<string, string> = new Map([
 export function nativeCommand(command: ServerCommand, project: string): ServerCommand {
   const { run, beside = [], prepare = [], files = {} } = command;
   if (requestedRuntime(command) !== undefined) return command;
+  if (command.workingDirectory !== undefined) return { ...command, runtime: 'native' };
   const isInProject = (name: string): boolean =>
     !path.isAbsolute(name) && !(path.normalize(name) in files) && isFile(path.join(project, name));
   const located = (line: CommandLine): CommandLine => {

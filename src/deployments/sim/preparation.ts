@@ -52,7 +52,7 @@ export function prepareAlone(preparation: Preparation, workshop: Workshop): Prep
     onHappening: (_, what) => (state.isAlone &&= !(what.kind === 'file' && OUTSIDE.test(what.text))),
   });
   machine.storage!.isJournaled = true;
-  seedDataDirectory(machine, context.files);
+  seedDataDirectory(machine, context.files, context.cwd);
   const process = world.spawn(machine);
   const runNext = (): void =>
     void launcher.run(process, commands[state.doneCount]!, {

@@ -14,10 +14,11 @@ import { addressAt, layoutOf } from '../../target/server-target.ts';
 import { composeTarget, type Stack } from '../compose/stack.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
+import { whyNotEntered, workingDirectory } from '../server/working-directory.ts';
 import { rejectedFields } from './compose/fields.ts';
 import { fallbackObstacle, requestedRuntime } from './fallback-obstacle.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
-import { ENVIRONMENT } from './server.ts';
+import { directoriesOf, ENVIRONMENT } from './server.ts';
 
 type Server = LoadedTarget<ServerKind>;
 /** `isFirst` is true if no command of `prepare` runs before this one. */
@@ -40,6 +41,10 @@ function whyNotCommand(
   [words, context, isFirst]: CheckedCommand,
   packages: readonly string[],
 ): Obstacle | undefined {
+  const reason = whyNotEntered(
+    workingDirectory({ workingDirectory: context.cwd }, `/data/${context.hostname}`),
+  );
+  if (reason !== undefined) return { reason, isInCommand: true };
   const program = words[0]!;
   const runtime = runtimeFor(words, context);
   const obstacle = runtime.whyNot(words, context);
@@ -121,8 +126,7 @@ function commandLinesOf(
       runtime: requestedRuntime(command),
       files,
       hostname: node.id,
-      cwd: `/data/${node.id}`,
-      projects: from === undefined ? [] : [installFolder],
+      ...directoriesOf(command, node.id, from === undefined ? [] : [installFolder]),
       // Only the run knows the target's own directory and the data directory.
       hasAllFiles: from !== undefined && files === undefined,
     };

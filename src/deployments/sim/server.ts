@@ -17,8 +17,9 @@ import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
-import { crashReason, EXIT_LINES, exitCodeText, exitReason, serverCrash } from '../server/exit-reason.ts';
+import { crashReason, exitCodeText, exitReason, retainLine, serverCrash } from '../server/exit-reason.ts';
 import { thrownError } from '../server/uncaught-error.ts';
+import { workingDirectory } from '../server/working-directory.ts';
 import { requestedRuntime } from './fallback-obstacle.ts';
 import type { SimNode, SimNodeEvents } from './node-set.ts';
 import type { Preparation } from './preparation.ts';
@@ -27,6 +28,16 @@ import { NATIVE } from './runtimes.ts';
 
 /** Not inherited from the control process, so that a run does not depend on the shell that started it. */
 export const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: '/tmp', LANG: 'C.UTF-8' };
+
+/** A working directory among the real files is a project too, so its programs are found there first. */
+export function directoriesOf(
+  command: ServerCommand,
+  node: NodeId,
+  projects: readonly string[],
+): { readonly cwd: string; readonly projects: readonly string[] } {
+  const { cwd, isInData } = workingDirectory(command, dataDirectory(node));
+  return { cwd, projects: isInData ? projects : [...new Set([cwd, ...projects])] };
+}
 
 export interface SimServerHost {
   readonly world: SimWorld;
@@ -105,7 +116,7 @@ export class SimServer implements SimNode {
     if (isNative) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();
-    if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
+    if (seedDataDirectory(this.#machine, this.#command.files, this.#context.cwd)) this.#isPrepared = false;
     this.#isPrepared ||= this.#restorePrepared();
     this.#lastLines = [];
     this.#prepare(
@@ -146,7 +157,7 @@ export class SimServer implements SimNode {
   get #context(): CommandContext {
     const { environment, files } = this.#command;
     const runtime = requestedRuntime(this.#command);
-    const [cwd, projects] = [dataDirectory(this.#machine.id), this.#host.projects];
+    const { cwd, projects } = directoriesOf(this.#command, this.#machine.id, this.#host.projects);
     return { environment: { ...ENVIRONMENT, ...environment }, cwd, projects, runtime, files };
   }
 
@@ -169,7 +180,7 @@ export class SimServer implements SimNode {
     return this.#host.launcher.run(process, words, {
       ...(this.#isNative(words) ? this.#nativeContext(words) : this.#context),
       ...logOutput((text) => {
-        if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
+        retainLine(this.#lastLines, text);
         this.#events.onLog(text);
       }),
       isServer: true,

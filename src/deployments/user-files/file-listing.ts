@@ -9,7 +9,7 @@ import { lstatSync, readdirSync, type Stats } from 'node:fs';
 import path from 'node:path';
 
 export const ENTRIES_MAX = 2000;
-const SKIPPED = /^(node_modules|__pycache__|runs|suites|latest|\d{8}T\d{6}\.\d{3}Z-.*)$/;
+const SKIPPED = /^(node_modules|__pycache__|runs|suites|latest|unstored-run-.*|\d{8}T\d{6}\.\d{3}Z-.*)$/;
 /** The entries that declare a directory to be a cache or a Python environment. */
 const BUILD_MARKERS = [['CACHEDIR.TAG'], ['pyvenv.cfg']] as const;
 /** The user's git may write at any time, and faultline writes to a suite's directory during its runs. */

@@ -2,6 +2,7 @@
  * The first phase of a run: find its plug-ins, protect the user's files, and check a described client. This
  * phase encloses the others, because it may start them again, and may check the client after a failure.
  */
+import path from 'node:path';
 import { Catalog } from '../../catalog.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { RunSeries } from '../../core/run-series.ts';
@@ -92,6 +93,7 @@ export async function withCheckRequest<T>(
   const start: CheckRequest['start'] = async (scenario, calm, userErrors) =>
     calm.deployment.start({
       ...clusterSpec(scenario, calm, userErrors),
+      ...(options.recorder?.dir && { runsDir: path.dirname(options.recorder.dir) }),
       series,
       signal,
       onPhase: (doing) => options.onPhase?.(`checking the client: ${doing}`),

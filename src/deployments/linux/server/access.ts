@@ -21,7 +21,7 @@ import {
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
-import { EXIT_LINES, logTail } from '../../server/exit-reason.ts';
+import { logTail, retainLine } from '../../server/exit-reason.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, NoResponseError, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
@@ -181,7 +181,8 @@ export class ServerAccess {
   /** Receives each line of the nodes' logs. */
   onLine({ node, text }: Pick<LogLine, 'node' | 'text'>): void {
     if (!this.#options.nodes.some(({ id }) => id === node)) return;
-    this.#lines.set(node, [...(this.#lines.get(node) ?? []), text.slice(0, LINE_MAX)].slice(-EXIT_LINES));
+    if (!this.#lines.has(node)) this.#lines.set(node, []);
+    retainLine(this.#lines.get(node)!, text.slice(0, LINE_MAX));
   }
 
   /** Client errors and the nodes' last log lines, to explain a run in which nothing succeeded. */

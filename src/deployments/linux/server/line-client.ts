@@ -7,7 +7,7 @@ import type { AsyncClient } from '../../../core/client.ts';
 import type { Completion, CompletionType, Invocation } from '../../../core/history/op.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
-import { EXIT_LINES, exitReason } from '../../server/exit-reason.ts';
+import { exitReason, retainLine } from '../../server/exit-reason.ts';
 import type { ClientLauncher, ClientProcess } from './client-process.ts';
 
 const TYPES: readonly CompletionType[] = ['ok', 'fail', 'info'];
@@ -42,7 +42,7 @@ export class LineClient implements AsyncClient {
     this.#name = command.join(' ');
     const answers = new LineSplitter((line) => this.#onLine(line));
     const log = new LineSplitter((line) => {
-      if (this.#lastLines.push(line) > EXIT_LINES) this.#lastLines.shift();
+      retainLine(this.#lastLines, line);
       onLog(line);
     });
     this.#child = launch({

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { EXIT_LINES, exitCodeText, exitReason, lastLogLines } from '../../server/exit-reason.ts';
+import { exitCodeText, exitReason, lastLogLines, retainLine } from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
 import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
@@ -16,7 +16,7 @@ import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
 import { packageFence } from './package-fence.ts';
 import { isOpen } from './process.ts';
-import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
+import { environmentOf, prepareTimeoutMs, type ServerSpec, workingDirectoryOf } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
 /**
@@ -45,7 +45,9 @@ export async function prepareServer(
   const { id, dataDirectory, command, user } = spec;
   for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
   try {
-    const fence = packageFence(spec);
+    const { cwd, isInData } = workingDirectoryOf(spec);
+    if (isInData) mkdirSync(cwd, { recursive: true });
+    const fence = isInData ? packageFence(spec) : undefined;
     // Nodes may share a fence, which another node may be reading.
     if (fence !== undefined && !existsSync(fence.file)) writeDurably(fence.file, fence.text);
     for (const [name, text] of Object.entries(command.files ?? {}))
@@ -70,11 +72,11 @@ async function runStep(
   const lines: string[] = [];
   const onLine = (line: string): void => {
     onLog(line);
-    if (line.trim() !== '' && lines.push(line) > EXIT_LINES) lines.shift();
+    if (line.trim() !== '') retainLine(lines, line);
   };
   const { child, ended } = spawnLogged(
     [...wrapper, ...serverWrapper(spec), ...argv],
-    { cwd: spec.dataDirectory, env: { ...inheritedEnvironment(spec), ...environmentOf(spec) } },
+    { cwd: workingDirectoryOf(spec).cwd, env: { ...inheritedEnvironment(spec), ...environmentOf(spec) } },
     { onStdout: onLine, onStderr: onLine },
   );
   const timeoutMs = prepareTimeoutMs(spec);

@@ -9,10 +9,10 @@ import type { Crash } from '../../../core/crash.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import {
   CLEAN_EXIT_HINT,
-  EXIT_LINES,
   exitCodeText,
   exitReason,
   lastLogLines,
+  retainLine,
   serverCrash,
 } from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
@@ -25,7 +25,7 @@ import { commandExitProblem } from './command-check.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { type LoggedProgram, spawnLogged } from './logged-program.ts';
 import { withoutFenceEcho } from './package-fence.ts';
-import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
+import { environmentOf, NO_PORT, type ServerSpec, workingDirectoryOf } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
 const POLL_MS = 20;
@@ -71,12 +71,12 @@ export class ServerProcess implements Incarnation {
     const lastLines: string[] = [];
     const onLine = (line: string): void => {
       if (line.trim() === '') return;
-      if (lastLines.push(line) > EXIT_LINES) lastLines.shift();
+      retainLine(lastLines, line);
       events.onLog(line);
     };
     const programs = [run, ...beside].map((argv, i) => {
       const options = {
-        cwd: spec.dataDirectory,
+        cwd: workingDirectoryOf(spec).cwd,
         env: { ...inherited, ...assertionEnvironment(output, `program-${i}.jsonl`), ...environment },
         // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
         detached: true,

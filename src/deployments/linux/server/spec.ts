@@ -3,6 +3,7 @@ import type { NodeId } from '../../../core/node.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import type { HostSpec } from '../../../env/real/host-protocol.ts';
 import type { ServerCommand } from '../../../target/server-target.ts';
+import { type WorkingDirectory, workingDirectory } from '../../server/working-directory.ts';
 import { MARKER_VARIABLE } from '../cleanup/resources.ts';
 import type { User } from '../machine.ts';
 
@@ -36,6 +37,10 @@ export function isServerSpec(spec: HostSpec | ServerSpec): spec is ServerSpec {
 /** The variables that the node's programs get in addition to those that they inherit. */
 export function environmentOf({ command, marker }: ServerSpec): Record<string, string> {
   return { ...command.environment, [MARKER_VARIABLE]: marker };
+}
+
+export function workingDirectoryOf({ command, dataDirectory }: ServerSpec): WorkingDirectory {
+  return workingDirectory(command, dataDirectory);
 }
 
 /** The timeout of each `prepare` command. */

@@ -13,10 +13,11 @@ const NOBODY_ID = 65_534;
 /** The kernel kills the program when its parent dies, even while it is stopped. */
 const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL'] as const;
 
-/** $1: a directory to hide, $2: the working directory below it, which is mounted again at the same path. */
+/** $1: a directory to hide, $2: the data directory below it, which is mounted again at the same path. */
 const REMOUNT = `
+cwd=$(pwd -P) && cd "$2" &&
 mount -n -t tmpfs -o mode=755 tmpfs "$1" && mkdir -p "$2" && mount -n --no-canonicalize --rbind . "$2" &&
-cd "$2" && shift 2 && exec "$@"`;
+cd "$cwd" && shift 2 && exec "$@"`;
 
 export function serverWrapper({ command, user, dataDirectory }: ServerSpec): readonly string[] {
   const mustHide = command.refusesRoot === true && (user?.uid ?? process.getuid?.()) === 0;

@@ -10,7 +10,7 @@ import { jobHint, type ServiceRole } from '../../compose/service-roles.ts';
 import type { StopRequest } from '../../deploys/stops.ts';
 import { statusOf } from '../../deploys/stops.ts';
 import { exitOutcome } from '../../project/exits.ts';
-import { EXIT_LINES, exitReason, lastLogLines, serverCrash } from '../../server/exit-reason.ts';
+import { exitReason, lastLogLines, retainLine, serverCrash } from '../../server/exit-reason.ts';
 import type { SimNode, SimNodeEvents } from '../node-set.ts';
 import { logOutput } from '../program-output.ts';
 import { type ContainerHost, SimContainer } from './container.ts';
@@ -81,7 +81,7 @@ export class SimService implements SimNode {
     this.#world.actions?.add(this.id, { kind: 'native' }, []);
     this.#lastLines = [];
     const output = logOutput((text) => {
-      if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
+      retainLine(this.#lastLines, text);
       this.events.onLog(text);
     });
     this.#main = this.container.start(process, { ...output, onExit: (exit) => this.#onExit(exit) });
