@@ -202,7 +202,15 @@ function commonErrors({ history, evidence }: RunRecord, isCutShort: boolean): Re
   const counts = errorCounts(history);
   if (counts.size === 0) return [];
   const common = [...counts].sort(([, a], [, b]) => b - a).slice(0, ERRORS_SHOWN_MAX);
-  const listed = common.map(([error, count]) => `${count} × ${error}`).join(', ');
+  // The code `client-error` says nothing by itself, so its most common message follows it.
+  const messages = new Map<string, number>();
+  for (let i = 0; i < history.length; i++) {
+    const message = history.errorAt(i) === 'client-error' ? history.messageAt(i) : undefined;
+    if (message !== undefined) messages.set(message, (messages.get(message) ?? 0) + 1);
+  }
+  const [message] = [...messages].sort(([, a], [, b]) => b - a)[0] ?? [];
+  const detail = (error: string): string => (error === 'client-error' && message ? ` (${message})` : '');
+  const listed = common.map(([error, count]) => `${count} × ${error}${detail(error)}`).join(', ');
   const mayBeWarmingUp = evidence.isExternal && !isCutShort && !common.some(([error]) => isRejection(error));
   const advice = mayBeWarmingUp ? `; ${WARM_UP_ADVICE}, or raise --time-limit` : '';
   return [{ code: 'diagnostic', message: `the system's most common errors: ${listed}${advice}` }];

@@ -8,10 +8,12 @@ import { runCheckers } from './analysis.ts';
 import { verdictOfRun } from './verdict.ts';
 
 /** Two requests a second. A fault from 20 to 21 s is the default. `isUp` gets the second and the function. */
-function verdict({ isUp, endS, on = 'local', faults = [faultOf(20_000, 21_000)], checkers }) {
+function verdict({ isUp, endS, on = 'local', faults = [faultOf(20_000, 21_000)], checkers, failure }) {
   const requests = Array.from({ length: 2 * endS }, (_, i) => {
     const op = { process: 1, f: i % 2 === 0 ? 'read' : 'write', value: null, timeNs: i * 5e8 };
-    const completion = isUp(i / 2, op.f) ? { type: 'ok' } : { type: 'fail', error: 'unavailable' };
+    const completion = isUp(i / 2, op.f)
+      ? { type: 'ok' }
+      : { type: 'fail', error: 'unavailable', ...failure };
     return [
       { ...op, type: 'invoke' },
       { ...op, ...completion, timeNs: op.timeNs + 1e6 },
@@ -62,4 +64,10 @@ it('a run in which nothing succeeded names its errors, with advice', () => {
   const { valid, reasons } = verdict({ isUp: () => false, endS: 12, faults: [], checkers: [] });
   expect(valid).toBe('unknown');
   expect(reasons[1]).toMatch(/most common errors: 24 × unavailable; .*`ready`.*--time-limit/);
+});
+
+it('a run in which nothing succeeded shows the message of its client errors', () => {
+  const failure = { type: 'info', error: 'client-error', message: 'the response has no id' };
+  const { reasons } = verdict({ isUp: () => false, endS: 12, faults: [], checkers: [], failure });
+  expect(reasons[1]).toContain('24 × client-error (the response has no id)');
 });
