@@ -1,5 +1,6 @@
 /** Checks one resource: each id by itself, and then the rules that span several ids. */
 import type { ResourceShape } from '../../src/index.ts';
+import { NEVER } from '../linearizable/index.ts';
 import { decide, lagTest, type Rules, smallProof } from './decide.ts';
 import { diagnose, type Failure, remedy, sourceWrite } from './diagnose.ts';
 import type { Diagnosis, Finding } from './explain.ts';
@@ -85,7 +86,8 @@ function illegalRecord(record: RecordHistory, records: Records, failure: Failure
     const create = accesses.findLast(({ kind, op }) => kind === 'create' && op <= against.op) ?? culprit;
     const own: Rules = { ...rules, budget: { steps: EXPLANATION_STEPS_MAX } };
     const proof = smallProof(withSources([create, against, diagnosis.culprit, culprit]), accesses, own);
-    const chosen = withSources([...proof, diagnosis.later ?? culprit]);
+    const race = diagnosis.form === 'unwritten' ? deleteRace(accesses, culprit) : [];
+    const chosen = withSources([...proof, ...race, diagnosis.later ?? culprit]);
     return [...new Set([...chosen, ...chosen.flatMap((each) => records.addressOf(each) ?? [])])];
   };
   const failedDeletes = (type === 'lost-create' ? records.operations.rejected : [])
@@ -103,6 +105,20 @@ function illegalRecord(record: RecordHistory, records: Records, failure: Failure
     overwriter: promises?.includes('last-writer-wins') ? overwriter(accesses, diagnosis) : undefined,
     uncut: uncutList(records.operations, diagnosis),
   };
+}
+
+/**
+ * An update that overlaps a delete may bring the record back with only the updated fields. A read of that record
+ * is illegal without the delete too, but a witness without it would blame the update alone.
+ */
+function deleteRace(accesses: readonly Access[], culprit: Access): Access[] {
+  const earlier = accesses.filter(({ op }) => op < culprit.end);
+  const deletion = earlier.findLast(({ kind, end }) => kind === 'delete' && end !== NEVER);
+  if (deletion === undefined) return [];
+  const update = earlier.findLast(
+    ({ kind, op, end }) => kind === 'update' && op < deletion.end && end > deletion.op,
+  );
+  return update === undefined ? [deletion] : [deletion, update];
 }
 
 function overwriter(accesses: readonly Access[], { against, field = '' }: Diagnosis): Access | undefined {

@@ -83,6 +83,11 @@ describe('anomalies', () => {
     expect(check(script).anomalies[0]).toMatchObject({ ops: [0, 2, 4, 6], missedOp: 2 });
   });
 
+  it('include the delete that overlaps the update after which a field is empty', () => {
+    const script = [create(), update({ text: 2 }), [update({ title: 3 }), remove()], read(note(3, 'null'))];
+    expect(check(script).anomalies[0]).toMatchObject({ type: 'inconsistent-record', ops: [0, 4, 5, 8] });
+  });
+
   it('include the create that tells which record a failed delete has missed', () => {
     const miss = failed(remove(), 'key-does-not-exist');
     const [rename, readRenamed] = [timedOut(update({ title: 6 })), read(note(6, 2))].map((op) => ({
