@@ -8,6 +8,7 @@ import type { ClientSources } from '../deployments/compose/stack.ts';
 import type { GivenClients as Clients, ServerTarget } from '../target/server-target.ts';
 import { projectClients } from './project-clients.ts';
 import { asWritten, type ShortForm, shortFormProblem } from './short-form.ts';
+import { hasLeadingZero } from './typed-text.ts';
 import { readYaml, type YamlFile } from './yaml-file.ts';
 
 const AT = ['x-faultline', 'clients'];
@@ -37,7 +38,7 @@ export async function composeClients(
   const misplaced = shortFormProblem(written, at);
   if (misplaced !== undefined) throw located(misplaced, await readAll(input.files));
   const sources = Object.keys(input.inFile).length === 0 ? [] : await readAll(input.files);
-  const inFile = inWrittenOrder(unescaped(input.inFile) as Clients, sources);
+  const inFile = inWrittenOrder(withLeadingZeros(unescaped(input.inFile), sources) as Clients, sources);
   const file = {
     clients: inFile,
     at,
@@ -64,7 +65,23 @@ function unescaped(data: unknown): unknown {
   return Object.fromEntries(Object.entries(data).map(([name, each]) => [name, unescaped(each)]));
 }
 
-/** The files only give positions, so one that cannot be read here is left out. */
+/** Compose reads a postcode such as `01234` in the example of a resource as an octal number. */
+function withLeadingZeros(data: unknown, sources: readonly YamlFile[], at: Path = []): unknown {
+  if (Array.isArray(data)) return data.map((each, i) => withLeadingZeros(each, sources, [...at, i]));
+  if (isObject(data))
+    return Object.fromEntries(
+      Object.entries(data).map(([name, each]) => [name, withLeadingZeros(each, sources, [...at, name])]),
+    );
+  if (typeof data !== 'number' || at[2] !== 'resources') return data;
+  const forms = [
+    [...AT, ...at],
+    [AT[0]!, ...at.slice(2)],
+  ];
+  const spellings = sources.flatMap((source) => forms.flatMap((each) => source.typedText(each) ?? []));
+  return hasLeadingZero(spellings.at(-1) ?? '') ? spellings.at(-1) : data;
+}
+
+/** The files only give positions and spellings, so one that cannot be read here is left out. */
 async function readAll(files: readonly string[]): Promise<YamlFile[]> {
   const read = (file: string) =>
     readYaml({ file: path.relative('', file), option: 'the target', code: 'bad-compose-file' });

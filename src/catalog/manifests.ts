@@ -35,6 +35,7 @@ import {
   withLongForm,
 } from './short-form.ts';
 import { CLIENTS } from './target-schema.ts';
+import { withTypedText } from './typed-text.ts';
 import { readYaml } from './yaml-file.ts';
 
 const FIELDS = {
@@ -94,11 +95,10 @@ export async function loadManifestsFile(file: string, stdin?: InputSource): Prom
     option: 'the target',
     code: 'bad-target-file',
   });
-  const written = yaml.parse(manifestsFileSchema(CLIENTS), { nameOf: dottedPath }) as Omit<
-    ManifestsTarget,
-    'name' | 'setUp'
-  > &
-    ShortForm;
+  const written = withTypedText(
+    yaml,
+    yaml.parse(manifestsFileSchema(CLIENTS), { nameOf: dottedPath }),
+  ) as Omit<ManifestsTarget, 'name' | 'setUp'> & ShortForm;
   const errorAt = ({ path: at, message }: Problem): BadInputError => yaml.error(yaml.lineOf(at), message);
   const problem = shortFormProblem(written);
   if (problem !== undefined) throw errorAt(problem);

@@ -14,6 +14,13 @@ const TEXT_PATHS: readonly RegExp[] = [
   /^clients\/[^/]+\/\w+\/(?!resources\/)\w+\/(\d+\/)?(headers|query|form|command)\//,
 ];
 
+/** An example may have numbers too, so only a leading zero, as in a postcode, shows that a value is a text. */
+const RESOURCES_PATH = /^(clients\/resources\/\w+\/)?resources\//;
+
+export function hasLeadingZero(spelling: string): boolean {
+  return /^0\d+$/.test(spelling);
+}
+
 /** `value` is the part of the file at `path`. */
 export function withTypedText(yaml: YamlFile, value: unknown, path: Path = []): unknown {
   if (Array.isArray(value)) return value.map((each, i) => withTypedText(yaml, each, [...path, i]));
@@ -21,6 +28,10 @@ export function withTypedText(yaml: YamlFile, value: unknown, path: Path = []): 
     return Object.fromEntries(
       Object.entries(value).map(([key, each]) => [key, withTypedText(yaml, each, [...path, key])]),
     );
+  if (typeof value === 'number' && RESOURCES_PATH.test(path.join('/'))) {
+    const spelling = yaml.typedText(path) ?? '';
+    if (hasLeadingZero(spelling)) return spelling;
+  }
   if (typeof value === 'string' || !TEXT_PATHS.some((each) => each.test(`${path.join('/')}/`))) return value;
   return yaml.typedText(path) ?? value;
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Catalog } from '../../src/catalog.ts';
+import { describedClientOf } from '../../src/target/described-client.ts';
 import { InProcessUser } from './in-process.ts';
 import {
   collection,
@@ -595,4 +596,35 @@ describe('a single object is no collection', () => {
       leftOut: [{ reason: expect.stringContaining('one object') }],
     });
   });
+});
+
+it('keeps the spelling of a text that YAML reads as a number, in a document and in a target', async () => {
+  const { draft } = await drafted(
+    `openapi: 3.0.0
+paths:
+  /shops/{id}: { get: {} }
+  /shops:
+    post:
+      requestBody:
+        content:
+          application/json:
+            example: { branch: 007 }
+            schema:
+              required: [name, zip, release, branch, floor, rate]
+              properties:
+                name: { type: string }
+                zip: { type: string, example: 01234 }
+                release: { type: string, enum: [1.10] }
+                branch: { type: string }
+                floor: { type: integer, example: 03 }
+                rate: { type: number, minimum: 1.50, maximum: 1.50 }`,
+    'api.yaml',
+  );
+  const texts = { zip: '01234', release: '1.10', branch: '007' };
+  expect(draft.resources['/shops']).toMatchObject({ ...texts, floor: 3, rate: 1.5 });
+  const user = new InProcessUser({
+    't.yaml': 'run: s\nports: [80]\nresources: { /a: { zip: 01234, n: 0.50 } }',
+  });
+  const { plugin } = await new Catalog().target(path.join(user.dir, 't.yaml'));
+  expect(describedClientOf(plugin, 'resources').resources['/a'].example).toEqual({ zip: '01234', n: 0.5 });
 });

@@ -1,11 +1,13 @@
 /** Reads the files that `init` drafts from, and tells their kinds apart by their content. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { CORE_SCHEMA, load, Type, YAMLException } from 'js-yaml';
+import { YAMLException } from 'js-yaml';
+import { withTypedText } from '../../catalog/typed-text.ts';
 import { decodeText, readYaml } from '../../catalog/yaml-file.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { API_JSON_BYTES_MAX, API_YAML_BYTES_MAX, YAML_BYTES_MAX } from '../../core/limits.ts';
 import { type Data, objectOf, scalarText } from './data.ts';
+import { parsedYamlDocument } from './yaml-document.ts';
 
 export interface Source {
   readonly file: string;
@@ -23,10 +25,6 @@ export interface Sources {
 
 const DEFAULT_COMPOSE_FILE = /^(docker-)?compose\.ya?ml$/;
 const YAML_FILE = /\.ya?ml$/i;
-/** The default schema of js-yaml would also turn the examples of dates into objects. */
-const WITH_MERGE_KEYS = CORE_SCHEMA.extend({
-  implicit: [new Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (text) => text === '<<' })],
-});
 
 /** Throws `BadInputError`. */
 export async function readSources(files: readonly string[]): Promise<Sources> {
@@ -95,7 +93,8 @@ function readText(file: string): string {
 }
 
 async function strictYaml(file: string): Promise<Data> {
-  return objectOf((await readYaml({ file, option: 'init', code: 'bad-argument' })).value);
+  const yaml = await readYaml({ file, option: 'init', code: 'bad-argument' });
+  return objectOf(withTypedText(yaml, yaml.value));
 }
 
 /** No message quotes a JSON file, because a recording holds credentials. */
@@ -107,8 +106,7 @@ async function parsedContent(file: string, text: string): Promise<unknown> {
     if (text.length > API_YAML_BYTES_MAX) throw rejection(`${file}: ${notJson}`);
   }
   try {
-    // js-yaml keeps no positions, which makes it ten times as fast as the library behind `readYaml`.
-    return load(text, { schema: WITH_MERGE_KEYS, json: true });
+    return parsedYamlDocument(text);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     const isYaml = YAML_FILE.test(file);

@@ -1,0 +1,62 @@
+/**
+ * Parses an API document in YAML. YAML reads `01234` and `1.10` as numbers, although the author of
+ * `{ type: string, example: 01234 }` means a text, so such a value keeps its spelling.
+ */
+import * as yaml from 'js-yaml';
+import { hasLeadingZero } from '../../catalog/typed-text.ts';
+
+const VALUE_KEYWORDS: readonly string[] = ['example', 'examples', 'x-example', 'default', 'const', 'enum'];
+
+/** A number that would be printed differently than it was written. */
+class SpelledNumber extends Number {
+  readonly text: string;
+
+  constructor(value: number, text: string) {
+    super(value);
+    this.text = text;
+  }
+}
+
+/** Throws `YAMLException`. */
+export function parsedYamlDocument(text: string): unknown {
+  let hasSpelledNumbers = false;
+  const { int, float } = (yaml as unknown as { types: Record<'int' | 'float', yaml.Type> }).types;
+  const numbers = Object.entries({ int, float }).map(
+    ([name, type]) =>
+      new yaml.Type(`tag:yaml.org,2002:${name}`, {
+        kind: 'scalar',
+        resolve: type.resolve,
+        construct(source: string) {
+          const value: number = type.construct(source);
+          if (String(value) === source) return value;
+          hasSpelledNumbers = true;
+          return new SpelledNumber(value, source);
+        },
+      }),
+  );
+  const merge = new yaml.Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (key) => key === '<<' });
+  // The default schema would also turn the examples of dates into objects.
+  const schema = yaml.CORE_SCHEMA.extend({ implicit: [...numbers, merge] });
+  // js-yaml keeps no positions, which makes it ten times as fast as the library behind `readYaml`.
+  const document = yaml.load(text, { schema, json: true });
+  if (hasSpelledNumbers) resolveSpelledNumbers(document);
+  return document;
+}
+
+/** Aliases can make the document a cyclic graph, so this changes it in place. */
+function resolveSpelledNumbers(document: unknown): void {
+  const declaredTypes = new Map<unknown, unknown[]>([[document, []]]);
+  for (const [part, inherited] of declaredTypes) {
+    const container = part as Record<string, unknown>;
+    for (const [key, value] of Object.entries(container)) {
+      const own = VALUE_KEYWORDS.includes(key) ? [container.type ?? []].flat() : [];
+      const types = Array.isArray(part) ? inherited : own;
+      if (value instanceof SpelledNumber) {
+        const isNumber = types.includes('integer') || types.includes('number');
+        const isText = types.includes('string') || (!isNumber && hasLeadingZero(value.text));
+        container[key] = isText ? value.text : value.valueOf();
+      } else if (typeof value === 'object' && value !== null && !declaredTypes.has(value))
+        declaredTypes.set(value, types);
+    }
+  }
+}
