@@ -166,12 +166,15 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
   );
   const paths = listOf(text, 'a list of fields, such as [title]');
   const example = mapOf(v.unknown(), 'an example of a record, such as { title: a }');
+  const place = v.union([text, v.literal(false)], 'a path, such as title.rendered, or false');
+  const view = v.optional(mapOf(place, 'paths by field, such as { title: heading, text: false }'));
   const DELETED = 'the fields of a deleted record, such as { archived: true }';
   const SHAPE = "a media type and words, such as 'application/json: error not found'";
   const description = strictFields({
     example,
     id: optionalText,
     fields: v.optional(v.pipe(paths, v.minLength(1, 'a list with at least one field'))),
+    views: v.optional(strictFields({ create: view, read: view, list: view })),
     immutable: v.optional(paths),
     unique: v.optional(paths),
     idempotencyKey: v.optional(v.pipe(v.string(HEADER_NAME), v.regex(/^[\w-]+$/, HEADER_NAME))),

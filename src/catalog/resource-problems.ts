@@ -132,6 +132,12 @@ function* fieldProblems(description: Description): Generator<[list: string, pred
       if (markFormat(value) === undefined) yield [list, `has "${path}", whose example must be ${MARKABLE}`];
       if (fields?.includes(path) === false) yield [list, `has "${path}", which must also be among "fields"`];
     }
+  const viewed = [description.id ?? 'id', ...pathsIn(example)];
+  for (const path of Object.values(description.views ?? {}).flatMap(Object.keys))
+    if (!viewed.includes(path))
+      yield ['views', `has an ${unknownName('field of the example', path, viewed)}`];
+  for (const [path, place] of Object.entries(description.views?.read ?? {}))
+    if (place === false) yield ['views', `hides "${path}" from reads; leave it out of "fields" instead`];
   const units = (fields ?? []).map((path) => enclosingList(example, path) ?? path);
   const repeated = units.find((unit, i) => units.indexOf(unit) !== i);
   if (repeated !== undefined) yield ['fields', `has "${repeated}" twice; a field or a list holds one mark`];

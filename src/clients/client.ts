@@ -71,6 +71,7 @@ export class SessionClient implements AsyncClient {
       value,
       (text) => this.#session.shown(text),
       (exchange) => this.#session.filteredExchange(exchange),
+      (name) => this.#session.resources?.filter.isFieldName(name) ?? false,
     );
     if (section?.given.role === undefined || exchanges.length === 0) return exchanges;
     const node = this.#session.recipient(section, own).id;

@@ -3,6 +3,7 @@ import { EXCHANGES_PER_OP_MAX } from '../core/history/exchanges.ts';
 import type { OpExchange } from '../core/history/op.ts';
 import type { Exchange } from './operation.ts';
 import type { Response } from './protocol.ts';
+import { HIDDEN } from './resources/foreign-records.ts';
 import { isObject } from './template.ts';
 
 /** A response up to this length is shown as it came. */
@@ -13,6 +14,14 @@ const MASKED_CHARS_MAX = 16_384;
 const ITEMS_MAX = 4;
 const FIELDS_MAX = 200;
 const DEPTH_MAX = 6;
+
+/** What the excerpt of a long response keeps. */
+interface Selection {
+  readonly terms: ReadonlySet<string>;
+  isField(name: string): boolean;
+  /** The data is part of a field of a record, so all of its values are kept. */
+  readonly isInField?: boolean;
+}
 
 export class Transcript {
   /** The exchanges of each attempt. An operation that polls retains its first attempt and its last ones. */
@@ -25,11 +34,15 @@ export class Transcript {
       this.#droppedCount += this.#attempts.splice(1, 1)[0]!.length;
   }
 
-  /** Ends the operation, whose result is `value`. `shown` masks and shortens a text. */
+  /**
+   * Ends the operation, whose result is `value`. `shown` masks and shortens a text. `isField` tells the names
+   * under which a response has the fields of a record.
+   */
   take(
     value: unknown,
     shown: (text: string) => string,
     filtered = (exchange: Exchange): Exchange => exchange,
+    isField: (name: string) => boolean = () => false,
   ): OpExchange[] {
     const all = this.#attempts.flat();
     const kept = all.toSpliced(1, Math.max(0, all.length - EXCHANGES_PER_OP_MAX)).map(filtered);
@@ -39,15 +52,19 @@ export class Transcript {
     const brief = (text: string): string => shown(text.slice(0, MASKED_CHARS_MAX));
     return kept.map(({ request, response, error = 'no response' }, i) => ({
       request: `${i === 1 && left > 0 ? `(after ${left} more) ` : ''}${brief(request)}`,
-      response: brief(response ? `${response.status ?? ''} ${bodyText(response, value)}` : error),
+      response: brief(response ? `${response.status ?? ''} ${bodyText(response, value, isField)}` : error),
     }));
   }
 }
 
 /** A long body is reduced to the fields that share a name or a value with the operation's result. */
-function bodyText({ text, body, isSuccess }: Response, value: unknown): string {
+function bodyText(
+  { text, body, isSuccess }: Response,
+  value: unknown,
+  isField: Selection['isField'],
+): string {
   if (text.length <= WHOLE_CHARS_MAX || !isSuccess || typeof body !== 'object') return text;
-  return excerpt(body, new Set(termsIn(value, DEPTH_MAX)), DEPTH_MAX) ?? text;
+  return excerpt(body, { terms: new Set(termsIn(value, DEPTH_MAX)), isField }, DEPTH_MAX) ?? text;
 }
 
 function ends(items: readonly unknown[]): readonly unknown[] {
@@ -71,20 +88,24 @@ function termsIn(data: unknown, depth: number): string[] {
 }
 
 /** JSON with an ellipsis for each omission. Undefined if the data has none of the terms. */
-function excerpt(data: unknown, terms: ReadonlySet<string>, depth: number): string | undefined {
+function excerpt(data: unknown, selection: Selection, depth: number): string | undefined {
+  const { terms, isField, isInField } = selection;
   if (depth === 0) return undefined;
   if (Array.isArray(data)) {
-    const items = ends(data).map((each) => excerpt(each, terms, depth - 1));
+    const items = ends(data).map((each) => excerpt(each, selection, depth - 1));
     if (items.every((each) => each === undefined)) return undefined;
     if (data.length > ITEMS_MAX) items.splice(ITEMS_MAX / 2, 0, `… ${data.length - ITEMS_MAX} more …`);
     return `[${items.map((each) => each ?? '…').join(',')}]`;
   }
-  if (!isObject(data)) return terms.has(String(data)) ? JSON.stringify(data) : undefined;
+  if (!isObject(data)) return isInField || terms.has(String(data)) ? JSON.stringify(data) : undefined;
   const names = Object.keys(data);
   const fields = names.slice(0, FIELDS_MAX).flatMap((name) => {
     const field = data[name];
+    if (field === HIDDEN) return [];
+    // A field of a record may have its text inside an object, as in `title: { rendered }`.
+    const inner = isField(name) ? { ...selection, isInField: true } : selection;
     const isNamed = terms.has(name) && !isObject(field) && !Array.isArray(field);
-    const text = isNamed ? JSON.stringify(field) : excerpt(field, terms, depth - 1);
+    const text = isNamed ? JSON.stringify(field) : excerpt(field, inner, depth - 1);
     return text === undefined ? [] : [`${JSON.stringify(name)}:${text}`];
   });
   return fields.length === 0 ? undefined : `{${fields.join(',')}${fields.length < names.length ? ',…' : ''}}`;

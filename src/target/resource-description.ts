@@ -7,6 +7,12 @@ export type ExampleRecord = Readonly<Record<string, unknown>>;
 /** The steps of an operation, or `false` if the resource does not have that operation. */
 type ResourceSteps<Step> = false | string | Step | readonly (string | Step)[];
 
+/** The operations whose responses show records. */
+export type ViewedOperation = 'create' | 'read' | 'list';
+
+/** By field or id, its path in the records of one operation, or `false` if those do not show its value. */
+export type RecordView = Readonly<Record<string, string | false>>;
+
 /**
  * One kind of record. The check of the client learns the fields that are left out. In `create` and `read`,
  * `result` is the path of the record; in `list`, it is the path of the records.
@@ -17,6 +23,8 @@ export interface ResourceDescription<Step> {
   readonly id?: string;
   /** The paths in `example`, and in a record that was read, of the fields that hold marks. */
   readonly fields?: readonly string[];
+  /** The fields that an operation does not show at their own paths. */
+  readonly views?: Readonly<Partial<Record<ViewedOperation, RecordView>>>;
   /** Those of `fields` that an update cannot change. */
   readonly immutable?: readonly string[];
   /** Those of `fields` in which no two records may have the same value. */

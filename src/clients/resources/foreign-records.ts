@@ -17,7 +17,7 @@ import { fieldAt, isContainer, pathsIn } from './paths.ts';
  */
 type Content = 'data' | 'acknowledgement' | 'error';
 
-const HIDDEN = '…';
+export const HIDDEN = '…';
 const DEPTH_MAX = 32;
 /** A longer text in response to a write may be a page that lists records. */
 const ACKNOWLEDGEMENT_CHARS_MAX = 40;
@@ -31,9 +31,15 @@ export class ForeignRecordFilter {
     const paths = descriptions.flatMap(({ example }) =>
       pathsIn(example).filter((path) => !isContainer(fieldAt(example, path))),
     );
+    const places = descriptions.flatMap(({ views = {} }) => Object.values(views).flatMap(Object.values));
     this.#marks = marks;
-    this.#fieldNames = new Set(paths.map(lastName));
+    this.#fieldNames = new Set([...paths, ...places.filter(Boolean)].map(lastName));
     this.#idNames = new Set(descriptions.map(({ id = 'id' }) => lastName(id)));
+  }
+
+  /** Whether a response may show a field of an example under this name. */
+  isFieldName(name: string): boolean {
+    return this.#fieldNames.has(name);
   }
 
   filteredResponse({ response, readsRecords }: Exchange): Response | undefined {
@@ -56,7 +62,7 @@ export class ForeignRecordFilter {
     if (isObject(data)) return this.#filteredObject(data, content, depth);
     const embedded = embeddedJson(data);
     if (embedded !== undefined) return this.#filtered(embedded, content, depth - 1);
-    return content !== 'data' || data === null || this.#marks.isTagged(data) ? data : HIDDEN;
+    return content !== 'data' || data === null || data === '' || this.#marks.isTagged(data) ? data : HIDDEN;
   }
 
   #filteredList(items: readonly unknown[], content: Content, depth: number): readonly unknown[] {

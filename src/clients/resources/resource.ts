@@ -3,7 +3,7 @@ import { messageOf } from '../../core/errors.ts';
 import type { Completion } from '../../core/history/op.ts';
 import type { ReadFields, WrittenFields } from '../../core/resources.ts';
 import type { ClientDescription } from '../../target/client-description.ts';
-import type { ResourceDescription } from '../../target/resource-description.ts';
+import type { ResourceDescription, ViewedOperation } from '../../target/resource-description.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { ResultKind } from '../contracts.ts';
 import { ExactNumber } from '../exact-number.ts';
@@ -112,10 +112,25 @@ export class Resource {
     if (operation === 'read') return this.#withReadRecord(attempt);
     if (operation === 'list') {
       if (type !== 'ok' || !Array.isArray(value)) return attempt;
-      return { ...attempt, records: value.filter((record) => !this.#isDeleted(record)) };
+      return {
+        ...attempt,
+        records: value
+          .filter((record) => !this.#isDeleted(record))
+          .map((record) => this.viewed('list', record)),
+      };
     }
     if (type !== 'ok') return { ...attempt, completion: rejection(attempt, steps) ?? attempt.completion };
     return operation === 'create' ? this.#withCreatedRecord(attempt, steps, values) : attempt;
+  }
+
+  /** The record of an operation, with each field at its own path, and without those that it does not show. */
+  viewed(operation: ViewedOperation, record: unknown): unknown {
+    let viewed = record;
+    for (const [field, place] of isObject(record)
+      ? Object.entries(this.description.views?.[operation] ?? {})
+      : [])
+      viewed = withField(viewed, field, place === false ? undefined : fieldAt(record, place));
+    return viewed;
   }
 
   /** Returns undefined if the record has no id that is safe to send. */
@@ -165,7 +180,7 @@ export class Resource {
   #withReadRecord(attempt: Attempt): ResourceAttempt {
     const { type, value = null, error } = attempt.completion;
     if (type !== 'ok' && error !== 'key-does-not-exist') return attempt;
-    const record = value === null || this.#isDeleted(value) ? null : value;
+    const record = value === null || this.#isDeleted(value) ? null : this.viewed('read', value);
     const version = attempt.saved.get('version');
     return { ...attempt, completion: { type: 'ok', value }, record, id: this.idOf(record), version };
   }
@@ -173,7 +188,8 @@ export class Resource {
   #withCreatedRecord(attempt: Attempt, steps: readonly Step[], values: Values): ResourceAttempt {
     // The last response of a create that polls describes the task, which has an id of its own.
     const body = steps.at(-1)!.until === undefined ? attempt.exchanges.at(-1)?.response?.body : undefined;
-    const { value: record = single(body) ?? undefined } = attempt.completion;
+    const { value: returned = single(body) ?? undefined } = attempt.completion;
+    const record = this.viewed('create', returned);
     const source = steps.findLast(({ save }) => save?.id !== undefined)?.save?.id;
     if (source !== undefined) {
       const saved = attempt.saved.get('id');

@@ -105,7 +105,7 @@ function deletionFlag(lab: Lab, before: unknown, after: unknown): ExampleRecord 
   const isState = (value: unknown): boolean => /^([a-z_ -]+|[01])$/i.test(String(value));
   const flags = leavesIn(after).flatMap(({ path, value }) => {
     const old = partAt(before, path);
-    if (value === null || value === old || path.some((name) => typeof name === 'number')) return [];
+    if ((value ?? null) === null || value === old || path.some((name) => typeof name === 'number')) return [];
     if (isState(value)) return [{ path, value }];
     return (old ?? null) === null ? [{ path, value: '*' }] : [];
   });

@@ -10,9 +10,11 @@ import type { Session } from '../../session.ts';
 import { placeholdersIn } from '../../template.ts';
 import { nowMs, sleep } from '../../timers.ts';
 import type { ResourceOperation } from '../descriptions.ts';
+import { fieldAt } from '../paths.ts';
 import type { RecordId, Resource, ResourceArguments, ResourceAttempt } from '../resource.ts';
 import type { ResourceSession } from '../resource-session.ts';
 import type { CreateGuard } from './create-guard.ts';
+import { leavesIn } from './json-search.ts';
 
 export type Description = ResourceDescription<Step>;
 export type Facts = Partial<Description>;
@@ -143,6 +145,15 @@ export class Lab {
   /** The tag alone is no proof, because a timestamp or an amount of the user may start with its digits. */
   isOurs(record: unknown): boolean {
     return Object.values(this.marksIn(record)).some((mark) => this.resources.marks.isSpare(mark));
+  }
+
+  /** Like `isOurs`, for a value or a record whose fields may be anywhere. */
+  hasOurMark(data: unknown): boolean {
+    const { marks } = this.resources;
+    const examples = this.fields.map((field) => fieldAt(this.draft.example, field));
+    return leavesIn(data).some(({ value }) =>
+      examples.some((each) => marks.isSpare(marks.markIn(each, value))),
+    );
   }
 
   marksIn(record: unknown): Readonly<Record<string, unknown>> {

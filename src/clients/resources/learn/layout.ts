@@ -1,7 +1,7 @@
 /**
  * Turns the places at which a read showed the marks into a description. A description has one path for each
  * field, so the example takes the shape in which records are read, and the request's template restores the
- * shape in which they are sent.
+ * shape in which they are sent. If the user's own templates fix the example's shape, a view has the paths.
  */
 import type { ExampleRecord } from '../../../target/resource-description.ts';
 import type { Step } from '../../protocol.ts';
@@ -58,18 +58,16 @@ export async function learnLayout(
   );
   const root = recordRoot(lab, sighting, isFixed);
   const paths = new Map<string, string>();
+  const view: Record<string, string> = {};
   for (const [field, place] of sighting.places) {
     const path = dotted(place.slice(root.length));
-    if (!isFixed || path === field) paths.set(field, path);
-    else lab.note(`"${field}" is not checked, because a read shows it as "${path}"`);
+    paths.set(field, isFixed ? field : path);
+    if (isFixed && path !== field) view[field] = path;
   }
   const required = [given.fields, given.unique].flatMap((names) => names ?? []);
   const lost = paths.size === 0 ? lab.fields[0] : required.find((field) => !paths.has(field));
   if (lost !== undefined) {
-    const place = sighting.places.get(lost);
-    const problem = place
-      ? `a read shows "${lost}" at "${dotted(place)}"; correct "result", or give the example that shape`
-      : `"${lost}" does not keep the value that a create writes; name only fields that do`;
+    const problem = `"${lost}" does not keep the value that a create writes; name only fields that do`;
     throw lab.misfit('fields', [pair[0].creation, attempt], problem);
   }
   const dropped = lab.fields.filter((field) => !paths.has(field));
@@ -90,6 +88,9 @@ export async function learnLayout(
     example: shape.example,
     id,
     fields: [...paths.values()],
+    ...(Object.keys(view).length > 0 && {
+      views: { ...given.views, [action]: { ...view, ...given.views?.[action] } },
+    }),
     ...(given.unique && { unique: renamed(given.unique) }),
     ...(given.immutable && { immutable: renamed(given.immutable) }),
     create: described(withIdSource(create, sighting, id)),

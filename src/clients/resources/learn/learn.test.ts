@@ -150,7 +150,7 @@ it('finds a page size that works only together with a page number', async () => 
   expect(facts.list.query).toEqual({ limit: 100, page: '{page}' });
 });
 
-it('learns neither a flag nor a field from what only the list shows', async () => {
+it('learns no flag, and drops no field, for what only the list shows', async () => {
   const everListed = new Map();
   const intercept = (request, pass) => {
     const response = pass(request);
@@ -158,10 +158,9 @@ it('learns neither a flag nor a field from what only the list shows', async () =
     if (status === 201) everListed.set(record.id, { ...record, kind: 'note', stars: null });
     return isList(request) ? [200, [...everListed.values()]] : response;
   };
-  const { facts, notes } = await learnedFrom({ given: { listLimit: 100 }, intercept });
+  const { facts } = await learnedFrom({ given: { listLimit: 100 }, intercept });
   expect(facts.deleted).toBeUndefined();
-  expect(facts.fields).toEqual(['title']);
-  expect(notes).toContain('stars, which goes unchecked');
+  expect(facts).toMatchObject({ fields: ['title', 'stars'], views: { list: { stars: false } } });
 });
 
 it('guesses no write if only the list shows a record', async () => {

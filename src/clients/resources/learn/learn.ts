@@ -21,11 +21,13 @@ import { operationAdvice } from './operation-advice.ts';
 import { learnRepeatedCreates } from './repeated-create.ts';
 import { learnStatuses } from './statuses.ts';
 import { learnUpdate } from './update.ts';
+import { dropCopiesFromListView, learnCreateView } from './views.ts';
 
 const FIELD_ORDER: readonly (keyof Description)[] = [
   'example',
   'id',
   'fields',
+  'views',
   'immutable',
   'unique',
   'idempotencyKey',
@@ -96,7 +98,10 @@ async function learnResource(lab: Lab, misfits: readonly Misfit[], skipsPages: b
   await learnList(lab, skipsPages);
   await learnUpdate(lab, format);
   await learnConditionalUpdate(lab);
-  await learnRepeatedCreates(lab);
+  await dropCopiesFromListView(lab);
+  const original = await lab.create();
+  learnCreateView(lab, original);
+  await learnRepeatedCreates(lab, original);
   await learnDelete(lab);
   await learnStatuses(lab);
   if (lab.resources.isParent(lab.name)) await createParent(lab);

@@ -85,11 +85,12 @@ export class PageSearch {
   async #listing(steps: readonly Step[]): Promise<Listing> {
     const lab = this.#lab;
     const attempt = await lab.query('list', undefined, { list: steps });
-    const records = attempt.records ?? firstPage(steps.at(-1)!, attempt);
     const { resource } = lab;
+    const records =
+      attempt.records ?? firstPage(steps.at(-1)!, attempt).map((each) => resource.viewed('list', each));
     const identified = records.filter((record) => resource.idOf(record) !== undefined);
     const ids = new Set(identified.map((record) => String(resource.idOf(record))));
-    return { attempt, ids, hasOurs: identified.some((record) => lab.isOurs(record)) };
+    return { attempt, ids, hasOurs: identified.some((record) => lab.hasOurMark(record)) };
   }
 
   #settled(steps: readonly Step[]): Promise<Listing> {
@@ -176,7 +177,8 @@ export class PageSearch {
     const response = lastResponse(page.attempt);
     const last = steps.at(-1)!;
     if (this.#isPaged || !response?.isSuccess || !/^GET\s/.test(last.request ?? '')) return undefined;
-    for (const fields of pagingCandidates(response, last, this.#lab.draft.id!, sizeName)) {
+    const { id, views } = this.#lab.draft;
+    for (const fields of pagingCandidates(response, last, views?.list?.[id!] || id!, sizeName)) {
       const candidate = withFields(steps, fields);
       const all = await this.#listing(candidate);
       // A candidate could otherwise skip page 0, if that page has only the user's records.

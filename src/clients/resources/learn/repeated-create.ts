@@ -4,8 +4,7 @@ import { HEADERS } from './conventions.ts';
 import { writeIndex } from './item-writes.ts';
 import { described, extended, type Lab, lastResponse, type Specimen } from './lab.ts';
 
-export async function learnRepeatedCreates(lab: Lab): Promise<void> {
-  const original = await lab.create();
+export async function learnRepeatedCreates(lab: Lab, original: Specimen): Promise<void> {
   // A record whose id is a field is replaced or rejected under that id, which says nothing about the others.
   const fields = lab.fields.filter((field) => field !== lab.draft.id);
   const copy = await copyOf(lab, original, fields);

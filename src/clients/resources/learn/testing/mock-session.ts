@@ -74,5 +74,6 @@ export function runClient(learned, respond) {
   const options = { resources: learned, opTimeoutMs: 2 * PAUSE_MS_MAX };
   const client = mockSession({ resources: learned }, respond, options).client(NODE);
   const [resource] = Object.keys(learned);
-  return (f, key, value) => client.invoke({ f, key, value: { resource, ...value } });
+  const run = (f, key, value) => client.invoke({ f, key, value: { resource, ...value } });
+  return Object.assign(run, { client });
 }
