@@ -108,8 +108,8 @@ function illegalRecord(record: RecordHistory, records: Records, failure: Failure
 }
 
 /**
- * An update that overlaps a delete may bring the record back with only the updated fields. A read of that record
- * is illegal without the delete too, but a witness without it would blame the update alone.
+ * An update that overlaps a delete may bring the record back with only the updated fields. A read of that
+ * record is illegal without the delete too, but a witness without it would blame the update alone.
  */
 function deleteRace(accesses: readonly Access[], culprit: Access): Access[] {
   const earlier = accesses.filter(({ op }) => op < culprit.end);

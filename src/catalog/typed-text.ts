@@ -14,7 +14,7 @@ const TEXT_PATHS: readonly RegExp[] = [
   /^clients\/[^/]+\/\w+\/(?!resources\/)\w+\/(\d+\/)?(headers|query|form|command)\//,
 ];
 
-/** An example may have numbers too, so only a leading zero, as in a postcode, shows that a value is a text. */
+/** An example may have numbers too, so only a leading zero, as in a postcode, makes a value a text. */
 const RESOURCES_PATH = /^(clients\/resources\/\w+\/)?resources\//;
 
 export function hasLeadingZero(spelling: string): boolean {

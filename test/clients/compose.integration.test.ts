@@ -50,6 +50,14 @@ describe.runIf(program)(
       );
     });
 
+    it('keep the leading zero of a value in an example', async () => {
+      const target = await load({
+        'compose.yaml': `${PROJECT}  resources:\n    /shops: { zip: 01234, n: 7 }\n`,
+      });
+      const { example } = describedClientOf(target, 'resources').resources['/shops'];
+      expect(example).toEqual({ zip: '01234', n: 7 });
+    });
+
     it('may stand beside recovery bounds', async () => {
       const target = await load({
         'compose.yaml': `${PROJECT}  recoverWithinS: 20s\n  failoverWithinS: { worker: 5 }\n`,

@@ -43,8 +43,8 @@ export async function learnList(lab: Lab, skipsPages: boolean): Promise<void> {
 }
 
 /**
- * The user's records may fill the first page, so any list whose items have a marked field is a candidate. So is
- * a list whose items have one of our marks, or the id, if it shows the fields under other names.
+ * The user's records may fill the first page, so any list whose items have a marked field is a candidate. So
+ * is a list whose items have one of our marks, or the id, if it shows the fields under other names.
  */
 function resultCandidates(lab: Lab, steps: readonly Step[], attempt: ResourceAttempt): (readonly Step[])[] {
   if (hasResult(steps) || (attempt.pages ?? 0) > 1) return [steps];

@@ -38,7 +38,7 @@ export async function learnListView(lab: Lab, specimens: readonly Specimen[]): P
   );
 }
 
-/** A value under another name may be a copy that only a create makes, such as a slug. An update shows that. */
+/** A value under another name may be a copy that only a create makes, such as a slug. An update tells. */
 export async function dropCopiesFromListView(lab: Lab): Promise<void> {
   const changes = newMutableMarks(lab);
   const moved = Object.keys(changes).filter(
