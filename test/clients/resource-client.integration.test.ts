@@ -129,6 +129,12 @@ it('every request for a resource of JSON:API accepts that type', async () => {
   expect(requests.map(({ headers }) => headers.accept)).toEqual([type, type, type]);
 });
 
+it('the name of an id may have a dot', async () => {
+  const { create, reply } = await start({ id: '@odata.id' });
+  reply((json) => [201, { ...json, '@odata.id': '/notes/9' }]);
+  expect((await create(1)).value.id).toBe('9');
+});
+
 it('a 4xx after an earlier step has written is indeterminate', async () => {
   const { create, reply } = await start({ create: [NOTES.create, 'POST /publish'] });
   reply([201, { id: 1 }], [400]);

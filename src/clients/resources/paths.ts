@@ -9,6 +9,8 @@ export function isContainer(value: unknown): value is Container {
 
 /** Returns undefined if the record lacks the field. */
 export function fieldAt(record: unknown, path: string): unknown {
+  // An id may be in a field such as `@odata.id`.
+  if (isObject(record) && Object.hasOwn(record, path)) return record[path];
   let value = record;
   for (const name of path.split('.'))
     value = isContainer(value) && Object.hasOwn(value, name) ? value[name] : undefined;
@@ -22,7 +24,7 @@ export function withField(record: unknown, path: string, value: unknown): unknow
   return Array.isArray(record) ? record.with(Number(name), inner) : { ...(record as object), [name]: inner };
 }
 
-/** The paths of all fields at any depth. No path can address a field whose name has a dot. */
+/** The paths of all fields at any depth. No path can write a field whose name has a dot. */
 export function pathsIn(record: unknown): string[] {
   if (!isContainer(record)) return [];
   return Object.entries(record)

@@ -11,15 +11,19 @@ export interface Leaf {
 
 const DEPTH_MAX = 12;
 
-/** The scalars and nulls that a description's path can name, the shallowest first. */
-export function leavesIn(data: unknown): Leaf[] {
+/**
+ * The scalars and nulls that a description's path can name, the shallowest first. A name with dots can be read
+ * from a response, but not written to a record.
+ */
+export function leavesIn(data: unknown, { allowsDots = false }: { allowsDots?: boolean } = {}): Leaf[] {
+  const namePattern = allowsDots ? /^[^.[\]{}*]+(\.[^.[\]{}*]+)*$/ : /^[^.[\]{}*]+$/;
   const leaves: Leaf[] = [];
   const queue: Leaf[] = [{ path: [], value: data }];
   for (const { path, value } of queue) {
     if (!Array.isArray(value) && !isObject(value)) leaves.push({ path, value });
     else if (path.length < DEPTH_MAX)
       for (const [name, each] of Array.isArray(value) ? value.entries() : Object.entries(value))
-        if (/^[^.[\]{}*]+$/.test(String(name))) queue.push({ path: [...path, name], value: each });
+        if (namePattern.test(String(name))) queue.push({ path: [...path, name], value: each });
   }
   return leaves;
 }

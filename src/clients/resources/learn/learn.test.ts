@@ -25,6 +25,16 @@ async function learnedFrom({ style, given, intercept }) {
 const isList = ({ method, url }) => method === 'GET' && url.pathname === PATH;
 const isRead = (request) => request.method === 'GET' && !isList(request);
 
+it('learns a link to the next page whose name has a dot', async () => {
+  const intercept = (request, pass) => {
+    if (!isList(request)) return undefined;
+    const [status, body] = pass(request);
+    return [status, body && { value: body._embedded.notes, '@odata.nextLink': body.links.next ?? undefined }];
+  };
+  const { facts } = await learnedFrom({ style: { paging: 'link' }, intercept });
+  expect(facts.list).toMatchObject({ result: 'value', nextLink: '@odata.nextLink' });
+});
+
 it('sends a numeric id from a Location header as a number', async () => {
   const { facts } = await learnedFrom({ style: { format: 'json-api', created: 'location' } });
   expect(facts.update.json.data.id).toBe('{id|integer}');

@@ -210,7 +210,7 @@ function withFields(steps: readonly Step[], fields: Step): Step[] {
 }
 
 export function pagingCandidates({ body, headers }: Response, list: Step, id: string, sizeName = ''): Step[] {
-  const outside = leavesIn(body).filter(
+  const outside = leavesIn(body, { allowsDots: true }).filter(
     ({ path, value }) => value && path.every((n) => typeof n === 'string'),
   );
   const pointers = [
