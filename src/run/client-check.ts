@@ -114,7 +114,8 @@ export async function unlearnedReason(
 ): Promise<string | undefined> {
   const described = describedClientOf(parts.target.plugin, parts.workload.name);
   if (described?.resources === undefined || request.scenario.resources !== undefined) return undefined;
-  await ask(cluster, request, parts, CHECK_CLIENT);
+  const misfit = await ask(cluster, request, parts, CHECK_CLIENT);
+  if (misfit?.mayHaveOverwritten) throwIfMisfit(parts, misfit);
   const failure = (await checkFailures(request.catalog)).get(request.scenario.target);
   const cause =
     exitDuringCheck(cluster) ??
