@@ -25,8 +25,8 @@ const KINDS: readonly Kind[] = [
   { model: 'append-list', fs: ['append', 'read'], needs: ['append'] },
   // Only this checker looks at the totals that updates return.
   { model: 'counter', fs: ['add', 'add-and-get', 'increment', 'decrement', 'read'], needs: ['add-and-get'] },
-  // Without a range, get, put and cas may as well be the operations of registers.
-  { model: 'kv', fs: ['get', 'put', 'append', 'delete', 'cas', 'range'], needs: ['range'] },
+  // Without a range or an append, get, put and cas may as well be the operations of registers.
+  { model: 'kv', fs: ['get', 'put', 'append', 'delete', 'cas', 'range'], needs: ['range', 'append'] },
 ];
 /** Number of values inspected. */
 const LOOKED_AT_MAX = 2000;
