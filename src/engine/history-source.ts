@@ -53,6 +53,7 @@ export interface LoadedHistory {
   /** The reading may lack an update, so an anomaly in it proves nothing. */
   readonly isLossy?: boolean;
   readonly answers?: Reading['answers'];
+  readonly unconfirmed?: Reading['unconfirmed'];
   /** The file's column of results, unless the user has named it. */
   readonly resultColumn?: string | undefined;
 }

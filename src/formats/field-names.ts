@@ -33,6 +33,7 @@ const UNNAMED_FIELDS = [
   'previous',
   'ttl',
   'revision',
+  'removed',
 ] as const;
 
 type NamedField = keyof typeof SYNONYMS;

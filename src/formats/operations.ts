@@ -11,7 +11,7 @@ import { observes } from './mapping/data-columns.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import { isBlank } from './mapping/profile.ts';
 import { ADD_RESULT, isCounterStep, WRITE_RESULT } from './mapping/result-conventions.ts';
-import { isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
+import { flagOf, isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
 import type { Cell, Outcomes } from './outcomes.ts';
 import { BOUNDS_ADVICE, rangeEntries } from './ranges.ts';
 import { argumentOf, checkSuccess, falseFlagOf, isOverwrite, isRead } from './vocabulary.ts';
@@ -225,7 +225,8 @@ export class Operations {
     if (typeof kind === 'string' && kind !== 'cas')
       checkSuccess(kind, argument, mapping.get('output', record));
     // `ok` may say only that the call returned, and another field whether it swapped or found its key.
-    if (this.#outcomes.qualifySuccess(kind, cells)) return this.response(record, request);
+    if (mapping.get('error', record) === true || this.#outcomes.qualifySuccess(kind, cells))
+      return this.response(record, request);
     this.#noteUnchecked(request, returned);
     const isJepsen = mapping.path('value') === 'value' && this.#isValueShared && !mapping.isGiven('output');
     const value = isJepsen ? this.#value(record) : undefined;
@@ -316,6 +317,8 @@ export class Operations {
       if (value !== undefined && (!isForCas || kind === 'cas'))
         cells.push({ path: column.path, value, role, isOutput });
     }
+    if (kind === 'delete' && flagOf(mapping.get('removed', record)) === false)
+      cells.push({ path: mapping.path('removed'), value: 'absent', role: 'status', isOutput: true });
     const value = this.#isValueShared ? mapping.get('value', record) : undefined;
     let output = mapping.get('output', record);
     if (kind === 'range') output ??= mapping.columns.output.at(-1)?.in(record);

@@ -88,6 +88,16 @@ export function looksLikeError(text: string): boolean {
   return ERROR_TEXT.test(text.slice(0, WORD_CHARS_MAX));
 }
 
+/** Whether the code is in one of the blocks of statuses that servers and proxies use. */
+export function isHttpStatus(code: unknown): boolean {
+  return /^([23]0[0-8]|4[0-3]\d|451|5[0-2]\d|[45]99)$/.test(String(code));
+}
+
+/** In the place of an HTTP status, browsers record 0 if no response came, curl 000, and others -1. */
+export function isNoResponse(code: unknown): boolean {
+  return code === 0 || code === -1 || code === '0' || code === '000';
+}
+
 export function meaningOfHttpStatus(code: unknown): Meaning | undefined {
   const status = typeof code === 'string' && /^\d{3}$/.test(code) ? Number(code) : code;
   if (typeof status !== 'number' || status < 200 || status > 599) return undefined;

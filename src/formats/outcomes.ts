@@ -8,9 +8,11 @@ import { excerpt, LineError } from '../store/line-error.ts';
 import { quotedNames } from './field-names.ts';
 import { EarlierLineError } from './line-order.ts';
 import type { Mapping } from './mapping/mapping.ts';
-import type { Question } from './mapping/question.ts';
+import { isBlank } from './mapping/profile.ts';
+import { asFlags, flagAnswers, type Question } from './mapping/question.ts';
 import {
   flagOf,
+  isNoResponse,
   looksLikeError,
   looksLikeOutcome,
   type Meaning,
@@ -22,6 +24,7 @@ import {
   saysNoKey,
   wordOf,
 } from './outcome-words.ts';
+import { ReadErrors } from './read-errors.ts';
 import { isError, isPlaceholder, isRead, NO_REASON } from './vocabulary.ts';
 
 /** A value that may say how an operation ended. */
@@ -73,6 +76,8 @@ interface Column {
   count: number;
   first?: unknown;
   varies?: true;
+  /** The values of a flag that may mark a failure, because no read has returned data with them. */
+  readonly failures: Set<unknown>;
 }
 
 /** Where fields disagree, the first of these counts. */
@@ -92,18 +97,20 @@ export class Outcomes {
   /** Operations that pass as `ok` only because nothing says otherwise. */
   #unstated = 0;
   #errors = 0;
-  #readErrors = 0;
+  #failedReads = 0;
+  readonly #readErrors: ReadErrors;
   #firstError: unknown;
 
   constructor(mapping: Mapping, line: () => number) {
     this.#mapping = mapping;
     this.#line = line;
+    this.#readErrors = new ReadErrors(mapping, line);
   }
 
   /** What the outcomes leave open. */
   questions(): Question[] {
     if (this.#conflict !== undefined) return [this.#conflict];
-    return [...this.#unclear.values()].map(({ word, message, choice, line, meanings, literal }) => {
+    const unclear = [...this.#unclear.values()].map(({ word, message, choice, line, meanings, literal }) => {
       const absent = meanings.has('absent') ? `, ${word}=absent if the key did not exist` : '';
       const ofFailure = `--outcomes ${word}=fail if it had no effect${absent}, or ${word}=info if that is unknown`;
       const answers = [...meanings].map((each) => ({
@@ -112,6 +119,30 @@ export class Outcomes {
       }));
       return { message: `${message}; pass ${choice ?? ofFailure}`, line, answers, needsAllAnswers: true };
     });
+    return [...this.#flagQuestions(), ...unclear, ...this.#readErrors.questions()];
+  }
+
+  /** A flag with an unknown name may be the outcome of the calls that have no other. */
+  #flagQuestions(): Question[] {
+    return this.#suspects().flatMap(([path, { suspect, failures }]) => {
+      if (typeof suspect!.cell.value !== 'boolean' || failures.size === 0) return [];
+      const answers = flagAnswers(
+        this.#mapping,
+        path,
+        [false, true].filter((flag) => failures.has(flag)),
+      );
+      const ignored = { options: { ignoreFields: [path] } };
+      const choice = `pass ${asFlags(answers[0]!.options)} if it does, or ${asFlags(ignored.options)}`;
+      const message = `${described(suspect!.cell)}, and may hold the outcome; ${choice}`;
+      return [{ message, line: suspect!.line, answers: [...answers, ignored] }];
+    });
+  }
+
+  /** A column with the same value in every record says nothing about any of them. */
+  #suspects(): [string, Column][] {
+    return [...this.#columns].filter(
+      ([, { suspect, varies, count }]) => suspect && (varies || count < this.#unstated),
+    );
   }
 
   /** The outcome of an operation that has ended with this result. Throws `LineError`. */
@@ -125,12 +156,14 @@ export class Outcomes {
     const error = cells.find((cell) => cell.role === 'error' && isError(cell.value))?.value;
     // Some programs record a warning, or the last error before a retry, beside an explicit ok.
     const isDeclared = signals.some(({ meaning, cell }) => meaning === 'ok' && cell.isType);
-    const counted = isDeclared ? signals.filter(({ cell }) => cell.role !== 'error') : signals;
+    const counted = isDeclared
+      ? signals.filter(({ cell }) => cell.role !== 'error' || cell.value === true)
+      : signals;
     const noKey = signals.find(({ meaning }) => meaning === 'absent' && isRead(f));
     const decisive = this.#decisive(noKey === undefined ? counted : [...counted, noKey], error);
     const signal = decisive && this.#uncontested(f, decisive, counted, result);
-    const meaning = signal?.meaning ?? 'ok';
-    if (meaning === 'ok') this.#inspectSuccess(f, cells, signal !== undefined);
+    const meaning = this.#readErrors.meaningOf(f, signal?.meaning ?? 'ok', { error, result });
+    if (meaning === 'ok') this.#inspectSuccess(f, cells, signal !== undefined, result);
     if (meaning === 'error') this.#countError(f, error ?? signal!.cell.value);
     if (meaning === 'failed') this.#addUnclear(f, signal!.cell);
     if (meaning === 'absent' && (isRead(f) || f === 'delete'))
@@ -171,19 +204,18 @@ export class Outcomes {
     const deciding = this.#mapping.paths('outcome');
     if (deciding.includes(cell.path)) return signal;
     if (stated !== undefined && deciding.includes(stated.cell.path)) return stated;
+    const ignored = { ignoreFields: [cell.path] };
+    const decides = { fields: { outcome: [...deciding, cell.path].join('+') } };
     const other = deniesStatus
       ? described(stated!.cell)
       : deniesResult
         ? 'the read has a result'
         : 'that may be a count';
-    const choice = `pass --ignore-fields ${excerpt(cell.path)}, or --fields outcome=${excerpt(cell.path)} if it decides`;
+    const choice = `pass ${asFlags(ignored)}, or ${asFlags(decides)} if it decides`;
     this.#conflict ??= {
       message: `${described(cell)}, but ${other}; ${choice}`,
       line: this.#line(),
-      answers: [
-        { options: { ignoreFields: [cell.path] } },
-        { options: { fields: { outcome: [...deciding, cell.path].join('+') } }, isLiteral: true },
-      ],
+      answers: [{ options: ignored }, { options: decides, isLiteral: true }],
     };
     return signal;
   }
@@ -247,7 +279,7 @@ export class Outcomes {
   }
 
   #column({ path }: Cell): Column {
-    if (!this.#columns.has(path)) this.#columns.set(path, { count: 0 });
+    if (!this.#columns.has(path)) this.#columns.set(path, { count: 0, failures: new Set([false, true]) });
     return this.#columns.get(path)!;
   }
 
@@ -261,6 +293,7 @@ export class Outcomes {
       return isError(value) ? (given ?? (saysNoKey(word) ? 'absent' : 'error')) : undefined;
     if (role === 'code' || role === 'status') {
       if (given !== undefined) return given;
+      if (isNoResponse(value) && this.#mapping.httpStatusPaths.has(cell.path)) return 'error';
       if (value === true || (role === 'code' && value === 0)) return 'ok';
       const meaning = meaningOfHttpStatus(value) ?? (saysNoKey(word) ? 'absent' : meaningOfWord(word));
       const isFailure = role === 'code' ? typeof value === 'number' : looksLikeError(String(value));
@@ -280,25 +313,25 @@ export class Outcomes {
   }
 
   /** Looks at the fields of an operation that passes as `ok` for signs that it is not. */
-  #inspectSuccess(f: unknown, cells: readonly Cell[], isStated: boolean): void {
+  #inspectSuccess(f: unknown, cells: readonly Cell[], isStated: boolean, result: unknown): void {
     if (!isStated) this.#unstated++;
     for (const cell of cells) {
       const { value, role } = cell;
       const column = this.#column(cell);
-      const isBlank = value === null || value === '';
       if (role === 'status' || role === 'code') {
-        if (!isBlank && this.#meaningOf(f, cell) === undefined) {
+        if (!isBlank(value) && this.#meaningOf(f, cell) === undefined) {
           if (cell.isType && this.#mapping.shape !== 'calls') throw unknownEventType(cell);
           this.#addUnknown(cell);
         }
-      } else if (role === 'success' && !isBlank && flagOf(value) === undefined) this.#addUnknown(cell);
+      } else if (role === 'success' && !isBlank(value) && flagOf(value) === undefined) this.#addUnknown(cell);
       if (isStated) continue;
-      if (isBlank && cell.isType) column.blankLine ??= this.#line();
+      if (isBlank(value) && cell.isType) column.blankLine ??= this.#line();
       if (role !== undefined) continue;
       column.first ??= value ?? '';
       if (column.first !== (value ?? '')) column.varies = true;
       if (typeof value === 'boolean' || (typeof value === 'string' && looksLikeError(value)))
         column.suspect ??= { cell, line: this.#line() };
+      if (typeof value === 'boolean' && isRead(f) && this.#isData(result)) column.failures.delete(value);
       column.count++;
     }
   }
@@ -316,9 +349,15 @@ export class Outcomes {
     if (first === undefined) return;
     const words = [...this.#unknown.keys()];
     const others = words.length > 1 ? ` (also unknown: ${quotedNames(words.slice(1))})` : '';
-    const meanings = words.map((word) => `${quoted(excerpt(word))}=ok`).join();
-    const paths = [...new Set(all.map(({ cell }) => excerpt(cell.path)))].join();
-    const choice = `pass --outcomes ${meanings} (or =fail, =info, =absent), or --ignore-fields ${paths}`;
+    // Only `info` can cause no false alarm, but it leaves nothing to check if no other word says `ok`.
+    const [safest, other] = this.#column(first.cell).saysOk
+      ? (['info', 'ok'] as const)
+      : (['ok', 'info'] as const);
+    const outcomes = Object.fromEntries(
+      words.map((word) => [/[,=]/.test(word) ? wordOf(word) : word, safest]),
+    );
+    const ignoreFields = [...new Set(all.map(({ cell }) => cell.path))];
+    const choice = `pass ${asFlags({ outcomes })} (or =fail, =${other}, =absent), or ${asFlags({ ignoreFields })}`;
     throw new EarlierLineError(
       `${described(first.cell)}, which is not a known outcome${others}; ${choice}`,
       first.line,
@@ -327,7 +366,7 @@ export class Outcomes {
 
   #countError(f: unknown, error: unknown): void {
     this.#errors++;
-    if (isRead(f)) this.#readErrors++;
+    if (isRead(f)) this.#failedReads++;
     this.#firstError ??= error;
   }
 
@@ -341,28 +380,30 @@ export class Outcomes {
       literal: meaningOfWord(word) === 'fail' ? 'fail' : cell.isOmitted ? 'info' : undefined,
     };
     // In Go, `value, ok` says whether the key exists.
-    if (isRead(f) && word === 'false') unclear.meanings.add('absent');
+    if ((isRead(f) || f === 'delete') && word === 'false') unclear.meanings.add('absent');
     this.#unclear.set(word, unclear);
   }
 
   /** Returns what to report. Throws `LineError`. */
   finish(): string[] {
-    for (const [path, { saysOk, blankLine, suspect, varies, count }] of this.#columns) {
-      const name = excerpt(path);
+    for (const [path, { saysOk, blankLine }] of this.#columns)
       if (saysOk && blankLine !== undefined)
-        throw new EarlierLineError(`"${name}" is empty; it must be ok, fail, or info if unknown`, blankLine);
-      if (suspect === undefined || (!varies && count === this.#unstated)) continue;
-      const field = typeof suspect.cell.value === 'boolean' ? 'outcome' : 'error';
-      const choice = `pass --fields ${field}=${name} if it does, or --ignore-fields ${name}`;
+        throw new EarlierLineError(
+          `"${excerpt(path)}" is empty; it must be ok, fail, or info if unknown`,
+          blankLine,
+        );
+    for (const [path, { suspect }] of this.#suspects()) {
+      if (typeof suspect!.cell.value === 'boolean') continue;
+      const choice = `pass ${asFlags({ fields: { error: path } })} if it does, or ${asFlags({ ignoreFields: [path] })}`;
       throw new EarlierLineError(
-        `${described(suspect.cell)}, and may hold the outcome; ${choice}`,
-        suspect.line,
+        `${described(suspect!.cell)}, and may hold the outcome; ${choice}`,
+        suspect!.line,
       );
     }
     if (this.#errors === 0) return [];
     const example = excerpt(JSON.stringify(this.#firstError));
     return [
-      `errors such as ${example} are taken as info: ${this.#errors}, of which ${this.#readErrors} are reads ` +
+      `errors such as ${example} are taken as info: ${this.#errors}, of which ${this.#failedReads} are reads ` +
         'and so are not checked; --outcomes ERROR=fail or ERROR=absent makes one definite',
     ];
   }

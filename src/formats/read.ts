@@ -43,6 +43,8 @@ export interface Reading extends Pick<Answer, 'isRelaxed' | 'isLossy'> {
   readonly choice: string;
   /** The questions that the file leaves open, each with the options of this reading's answer. */
   readonly answers?: readonly { readonly question: string; readonly flags: string }[];
+  /** A question that the user must answer before the file can be valid. */
+  readonly unconfirmed?: string | undefined;
   readonly clients: Clients;
   /** The initial state that the file declares beside its operations. */
   readonly initial?: unknown;
@@ -144,6 +146,7 @@ class Reader {
               { question: ambiguity.message, flags: asFlags(answer.options) },
               ...(reading.answers ?? []),
             ],
+            unconfirmed: question.needsConfirmation ? ambiguity.message : reading.unconfirmed,
             isRelaxed: Boolean(reading.isRelaxed || answer.isRelaxed),
             isLossy: Boolean(reading.isLossy || answer.isLossy),
           });

@@ -16,14 +16,14 @@ import { EarlierLineError, LineOrder } from './line-order.ts';
 import { mapLateColumns } from './mapping/derive.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import { isBlank, type Profile } from './mapping/profile.ts';
-import type { Question } from './mapping/question.ts';
+import { asFlags, type Question } from './mapping/question.ts';
 import { Operations, type Request } from './operations.ts';
 import { looksLikeOutcome, wordOf } from './outcome-words.ts';
 import { Outcomes, unknownEventType } from './outcomes.ts';
 import { type Clients, Processes } from './processes.ts';
 import { withKeysInValues } from './ranges.ts';
 import { SkippedLines } from './skipped-lines.ts';
-import { inTimeOrder, separateFiles } from './time-order.ts';
+import { inTimeOrder, pipeliningClients, separateFiles } from './time-order.ts';
 import { type Durations, isOpenEnd, numericTime, rescale, Times, unitNs } from './times.ts';
 import {
   argumentOf,
@@ -80,6 +80,8 @@ interface Event {
   readonly isFinal?: boolean;
 }
 
+type Interval = readonly [start: number, end: number | undefined];
+
 const INITIAL_STATE = /^init(ial)?[-_]?(val|values?|state)?$/i;
 
 export class Records implements RecordSink {
@@ -90,7 +92,7 @@ export class Records implements RecordSink {
   readonly #keepsStandardRecords: boolean;
   readonly #skipped: SkippedLines;
   readonly #processes: Processes;
-  readonly #times = new Times();
+  readonly #times: Times;
   readonly #order: LineOrder;
   readonly #intake: Intake;
   readonly #outcomes: Outcomes;
@@ -105,6 +107,8 @@ export class Records implements RecordSink {
   #orphan: LineError | undefined;
   readonly #unsorted: Event[] = [];
   readonly #calls: (readonly [invocation: Event, completion: Event | undefined])[] = [];
+  /** The records above all calls that have neither a client nor a start, such as the first state of a database. */
+  readonly #setUp: { readonly record: OpFields; readonly line: number }[] = [];
   #isFinalPhase = false;
   #finalReadsFrom: number | undefined;
   #initial: unknown;
@@ -121,6 +125,7 @@ export class Records implements RecordSink {
     const { ignoreTimes, sortByTime, keyTuples = 'auto' } = mapping.options;
     this.#options = options;
     this.#mapping = mapping;
+    this.#times = new Times(mapping.firstHour);
     this.#orderedBy = ignoreTimes ? 'lines' : sortByTime || options.isMerged ? 'times' : 'both';
     this.#keepsStandardRecords = mapping.keepsStandardRecords;
     this.#processes = new Processes({ areNames: mapping.areProcessesNames });
@@ -141,7 +146,7 @@ export class Records implements RecordSink {
 
   skipText(word: string, problem: string): void {
     if (this.#mapping.words.get(wordOf(word)) !== 'skip')
-      throw new LineError(`${problem}; --outcomes ${excerpt(word)}=skip skips such lines`);
+      throw new LineError(`${problem}; ${asFlags({ outcomes: { [word]: 'skip' } })} skips such lines`);
     this.#skipped.add();
   }
 
@@ -462,7 +467,7 @@ export class Records implements RecordSink {
   }
 
   /** The start of a call, and its end if it has one. */
-  #interval(record: OpFields): [start: number, end: number | undefined] {
+  #interval(record: OpFields): Interval {
     const mapping = this.#mapping;
     const anchor = mapping.has('start') ? 'start' : mapping.has('end') ? 'end' : 'time';
     const time = this.#times.parse(mapping.get(anchor, record), anchor);
@@ -492,17 +497,49 @@ export class Records implements RecordSink {
         'call/return records are ordered only by their times, so --ignore-times does not apply',
       );
     this.#shape = 'calls';
-    const [start, end] = this.#interval(record);
+    const mapping = this.#mapping;
+    const line = this.#options.line();
+    const isUntimed = mapping.has('start') && isBlank(mapping.get('start', record));
+    if (
+      isUntimed &&
+      this.#calls.length === 0 &&
+      mapping.hasProcesses &&
+      isBlank(mapping.get('process', record))
+    )
+      this.#setUp.push({ record, line });
+    else {
+      const interval = this.#interval(record);
+      this.#addInterval(record, interval, line, () =>
+        this.#processes.idOf(mapping.get('process', record) ?? undefined, 'invoke'),
+      );
+    }
+  }
+
+  /** The set-up runs before the first call starts, unless it has a later end. */
+  #addSetUp(): void {
+    const first = this.#calls.reduce((min, [{ time }]) => Math.min(min, time), Number.POSITIVE_INFINITY);
+    for (const [i, { record, line }] of this.#setUp.entries()) {
+      const start = first - (this.#setUp.length - i);
+      try {
+        if (!Number.isFinite(start)) throw missingField('start', 'the time of the call', record);
+        const end = this.#times.parse(this.#mapping.get('end', record) || undefined, 'end') ?? start;
+        this.#addInterval(record, [start, end < first ? start : end], line, () => this.#processes.fresh());
+      } catch (thrown) {
+        throw thrown instanceof LineError ? new EarlierLineError(thrown.message, line) : thrown;
+      }
+      this.note('records without a client and a start, above all calls, are taken to start before them');
+    }
+  }
+
+  #addInterval(record: OpFields, [start, end]: Interval, line: number, client: () => ProcessId): void {
     const [{ f, key, argument }, { type: outcome, result, error }] = this.#operations.call(
       record,
       end !== undefined,
     );
     this.#inspectKey(f, key);
-    const process = this.#processes.idOf(this.#mapping.get('process', record) ?? undefined, 'invoke');
-    const line = this.#options.line();
     const invocation: Event = {
       type: 'invoke',
-      process,
+      process: client(),
       f,
       key,
       value: argument,
@@ -521,6 +558,7 @@ export class Records implements RecordSink {
   /** Throws `LineError`. */
   finish(): RecordedHistory {
     const clients = this.#processes.clients();
+    this.#addSetUp();
     this.#outcomes.rejectUnknownWords();
     this.#checkFields();
     if (this.#options.isMerged) this.#times.endFile();
@@ -609,10 +647,12 @@ export class Records implements RecordSink {
       this.#shape = 'completions';
     // Porcupine allows calls of one client to overlap, and to follow one whose outcome is unknown.
     const clients = new Map<ProcessId, { readonly id: ProcessId; readonly idleFrom: number }>();
-    for (const [invocation, completion] of this.#calls.sort(([a], [b]) => a.time - b.time)) {
+    const pipelining = pipeliningClients(this.#calls.sort(([a], [b]) => a.time - b.time));
+    for (const [invocation, completion] of this.#calls) {
       const { process, time } = invocation;
-      const client = clients.get(process) ?? { id: process, idleFrom: time };
-      const isIdle = client.idleFrom <= time && !this.#processes.areAbsent;
+      const client = clients.get(process) ?? { id: process, idleFrom: Number.NEGATIVE_INFINITY };
+      const hasEnded = client.idleFrom < time || (client.idleFrom === time && !pipelining.has(process));
+      const isIdle = hasEnded && !this.#processes.areAbsent;
       const id = isIdle || process === 'nemesis' ? client.id : this.#processes.successor(process);
       const isDefinite = completion !== undefined && completion.type !== 'info';
       clients.set(process, { id, idleFrom: isDefinite ? completion.time : Number.POSITIVE_INFINITY });
@@ -639,7 +679,9 @@ export class Records implements RecordSink {
     else if (this.#shape === 'completions')
       notes.push('there are only completions, so there is no real-time order between processes');
     else if (this.#shape === 'calls')
-      notes.push('each record is a call with its start and end; calls that touch are concurrent');
+      notes.push(
+        'each record is a call with its start and end; calls that touch are concurrent, unless their client makes one call at a time',
+      );
     else if (this.#orderedBy === 'times') notes.push('the lines are sorted by their times');
     if (this.#shape === 'events' && this.#processes.areAbsent && !this.#options.isMerged)
       notes.push('there are no processes, and no operations overlap: they are taken as those of one client');

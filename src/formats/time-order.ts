@@ -49,6 +49,23 @@ function firstTouching(instant: readonly TimedEvent[]): TimedEvent['process'] | 
   return undefined;
 }
 
+/**
+ * The clients that start a call before their previous one has returned. If two calls of such a client touch,
+ * the second need not have waited for the first. The calls must be sorted by their starts.
+ */
+export function pipeliningClients(
+  calls: readonly (readonly [invocation: TimedEvent, completion: TimedEvent | undefined])[],
+): Set<TimedEvent['process']> {
+  const ends = new Map<TimedEvent['process'], number>();
+  const pipelining = new Set<TimedEvent['process']>();
+  for (const [{ process, time }, completion] of calls) {
+    if (time < (ends.get(process) ?? time)) pipelining.add(process);
+    // Recorders give a call with an unknown outcome the end of the whole test.
+    if (completion !== undefined && completion.type !== 'info') ends.set(process, completion.time);
+  }
+  return pipelining;
+}
+
 /** Renumbers a process that an earlier file also has: each file may count its clients from 0. */
 export function separateFiles(
   events: readonly (TimedEvent & { readonly file?: number })[],

@@ -20,6 +20,8 @@ export type Durations = 'known' | 'unit-unknown' | 'absent';
 
 const DECIMAL = /^\d+(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
 const ISO = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|UTC|[-+]\d\d:?\d\d)?$/;
+const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d+))?$/;
+const DAY_NS = 86_400e9;
 const INTEGER = /^\d+$/;
 /** Times are exact within this distance of the first one: 52 days in nanoseconds. */
 const EXACT_SPAN = 2n ** 52n;
@@ -37,8 +39,15 @@ export interface TimeScale {
   readonly isShifted?: boolean;
 }
 
-/** Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone. */
+/** The hour of a clock time such as `10:00:01.250`; undefined for any other value. */
+export function clockHour(value: unknown): number | undefined {
+  const hour = typeof value === 'string' ? CLOCK.exec(value)?.[1] : undefined;
+  return hour === undefined ? undefined : Number(hour);
+}
+
+/** Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone, or since midnight for a clock time. */
 export function isoTimeNs(text: string): bigint | undefined {
+  if (CLOCK.test(text)) return isoTimeNs(`1970-01-01T${text[1] === ':' ? '0' : ''}${text}`);
   const [, date, clock, fraction = '', zone = 'Z'] = ISO.exec(text) ?? [];
   const ms = Date.parse(`${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`);
   return ms >= 0 ? BigInt(ms) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, '0')) : undefined;
@@ -56,6 +65,12 @@ export function numericTime(value: unknown): number | undefined {
   return typeof time === 'number' && time >= 0 ? time : undefined;
 }
 
+/** Like `numericTime`, for the end of a call that may have started before midnight. */
+export function endTime(value: unknown, start: number): number | undefined {
+  const end = numericTime(value);
+  return end !== undefined && start - end > DAY_NS / 2 && clockHour(value) !== undefined ? end + DAY_NS : end;
+}
+
 /** Go programs give an operation that never returned the end 0, or the largest int64. */
 export function isOpenEnd(end: unknown, start: number): boolean {
   return end === 0 ? start > 0 : Number(end) >= 9e18;
@@ -64,7 +79,9 @@ export function isOpenEnd(end: unknown, start: number): boolean {
 export class Times {
   /** Subtracted from every time. As numbers, nanoseconds since 1970 would be rounded to 256. */
   #origin = 0n;
-  #kind: 'number' | 'date' | undefined;
+  #kind: 'number' | 'date' | 'clock time' | undefined;
+  /** Clock times before this hour belong to the next day. */
+  readonly #firstHour: number;
   #hasFractions = false;
   #min = Number.POSITIVE_INFINITY;
   #max = 0;
@@ -74,16 +91,22 @@ export class Times {
   /** The unit of the earlier files, if their times look like Unix time. */
   #epochUnit: TimeUnit | undefined;
 
+  constructor(firstHour = 0) {
+    this.#firstHour = firstHour;
+  }
+
   /** The time since the origin, in the unit of the file; undefined if there is none. Throws `LineError`. */
   parse(time: unknown, field = 'time'): number | undefined {
     // Jepsen writes -1 for a missing time.
     if (time === undefined || time === null || time === -1) return undefined;
     const isNumber = typeof time !== 'string' || DECIMAL.test(time);
-    const exact = typeof time === 'string' ? timeOf(time) : time;
+    const hour = isNumber ? undefined : clockHour(time);
+    let exact = typeof time === 'string' ? timeOf(time) : time;
+    if (hour !== undefined) exact = Number(exact) + (hour < this.#firstHour ? DAY_NS : 0);
     const number = typeof exact === 'bigint' ? Number(exact) : exact;
-    const kind = isNumber ? 'number' : 'date';
+    const kind = isNumber ? 'number' : hour === undefined ? 'date' : 'clock time';
     if (typeof number !== 'number' || !(number >= 0 && number < Number.POSITIVE_INFINITY))
-      throw badTime(field, time, 'a number from 0 or an ISO 8601 time');
+      throw badTime(field, time, 'a number from 0, an ISO 8601 time or a clock time');
     this.#kind ??= kind;
     if (kind !== this.#kind) throw badTime(field, time, `a ${this.#kind}, like the times above it`);
     if (!isNumber) this.#checkZone(field, time as string);
@@ -136,7 +159,8 @@ export class Times {
   /** Infers the unit from all times that were parsed, unless it is given. */
   scale(given: TimeUnit | undefined): TimeScale {
     if (this.#count === 0) return { unit: 'ns', durations: 'absent', isEpoch: false };
-    if (this.#kind === 'date') return { unit: 'ns', durations: 'known', isEpoch: true };
+    if (this.#kind === 'date' || this.#kind === 'clock time')
+      return { unit: 'ns', durations: 'known', isEpoch: true };
     if (this.#origin > 0n)
       return { unit: given ?? 'ns', durations: 'known', isEpoch: false, isShifted: true };
     const epochUnit = epochUnitOf(this.#min);

@@ -2,12 +2,13 @@
  * Joins the lists of operations in one object, such as a set-up, a workload and final reads. Dropping one
  * would hide an anomaly, or the write that explains a read.
  */
-import { quoted } from '../core/escaping/shell-word.ts';
+
 import { isRecord } from '../core/record.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import type { OpFields } from '../store/op-parser.ts';
 import { type Field, fieldNamed, quotedNames } from './field-names.ts';
 import { type Column, Profile } from './mapping/profile.ts';
+import { asFlags } from './mapping/question.ts';
 import { numericTime } from './times.ts';
 import { isNemesis, usualFunction } from './vocabulary.ts';
 
@@ -107,7 +108,7 @@ export function partsInOrder(main: Part, further: readonly Part[]): Part[] {
   throw new LineError(
     `there are also operations in ${quotedNames(fields)}, and ${problem} ` +
       `"${excerpt(main.field)}"; move them into that list, or leave them out with ` +
-      `--ignore-fields ${quoted(fields.map((name) => excerpt(name)).join())}`,
+      asFlags({ ignoreFields: fields }),
   );
 }
 

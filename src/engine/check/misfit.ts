@@ -2,6 +2,7 @@
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { History } from '../../core/history/history.ts';
+import { usualFunction } from '../../formats/vocabulary.ts';
 import { excerpt } from '../../store/line-error.ts';
 import { displayName } from '../../text/format.ts';
 import type { LoadedHistory } from '../history-source.ts';
@@ -31,7 +32,12 @@ export async function noCheckerError(subject: LoadedHistory, catalog: Catalog): 
   const misfit = await firstMisfit(subject, catalog);
   const index = misfit?.index ?? Math.min(...examples);
   const position = subject.positionOf?.(index) ?? `operation ${index}`;
-  const advice = needs || `; skip a function that has no effect with --outcomes NAME=skip, ${RENAME}`;
+  // Without a known update, such as an append, the reads that saw it would be anomalies.
+  const skip =
+    usualFunction(history.fAt(index)) === undefined
+      ? 'skip a function that has no effect with --outcomes NAME=skip'
+      : 'name a model with --model';
+  const advice = needs || `; ${skip}, ${RENAME}`;
   // If not even the first read fits, removing the reads would leave nothing to check.
   const isFirstRead = history.fAt(index) === 'read' && index <= exampleOf(history, 'read');
   const detail =

@@ -42,9 +42,10 @@ export async function checkReadings(
   if (candidates.length === 1) return checked(candidates[0]!, context);
   const all = await checkable(candidates, withoutNotes(context));
   if (all.length === 0) return checked(candidates[0]!, context);
-  const { subject, found } = all[0]!;
-  const agree = all.every((each) => each.found.valid === found.valid);
-  const choices = all.map(({ choice }) => choice);
+  const isUnconfirmed = all.some(({ subject, found }) => found.valid === true && subject.unconfirmed);
+  const agree = !isUnconfirmed && all.every((each) => each.found.valid === all[0]!.found.valid);
+  const { subject, found, choice } = agree ? leastBlaming(all) : all[0]!;
+  const choices = [...new Set([choice, ...all.map((each) => each.choice)])];
   const shown = all.length > CHOICES_SHOWN_MAX ? [choices[0], `and ${all.length - 1} more`] : choices;
   const same =
     all.length === 1
@@ -55,6 +56,20 @@ export async function checkReadings(
     context.observer.note(note);
   if (agree) return { subject: { ...subject, notes }, found };
   return { subject, found: disputed({ faults: found.faults }, disagreement(all)) };
+}
+
+/**
+ * Of readings that are all invalid, the one that explains the longest start of its history. A reading that
+ * takes two keys for one fails at the first read of the older key. The right one fails only at the real defect.
+ */
+function leastBlaming<Reading extends CheckedReading>(readings: readonly Reading[]): Reading {
+  const explainedShare = ({ subject, found }: Reading): number => {
+    const ends = found.results.flatMap(({ anomalies }) => anomalies.map(({ ops }) => highest(ops)));
+    return -highest(ends.map((end) => -end)) / subject.history.length;
+  };
+  const highest = (numbers: readonly number[]) => numbers.reduce((a, b) => Math.max(a, b), -Infinity);
+  if (readings[0]!.found.valid !== false) return readings[0]!;
+  return readings.reduce((best, each) => (explainedShare(each) > explainedShare(best) ? each : best));
 }
 
 /** Lists the verdicts without the leading questions whose answers all give the same ones. */
@@ -71,7 +86,8 @@ function disagreement(all: readonly (CheckedReading & Candidate)[], depth = 0): 
   const answer = ({ subject }: Candidate) => subject.answers?.[depth]?.flags;
   const groups = [...new Set(all.map(answer))].map((flags) => all.filter((each) => answer(each) === flags));
   const outcomes = new Set(groups.map((group) => JSON.stringify(verdicts(group, depth + 1))));
-  if (groups.length > 1 && outcomes.size === 1) return disagreement(groups[0]!, depth + 1);
+  const isOpen = all[0]!.subject.unconfirmed === all[0]!.subject.answers?.[depth]?.question;
+  if (groups.length > 1 && outcomes.size === 1 && !isOpen) return disagreement(groups[0]!, depth + 1);
   const hint = all[0]!.subject.answers?.[depth]?.question ?? 'pass the option that describes your history';
   // A reading that finds a use for more of the file's fields is more likely, so it is offered first.
   const omissions = ({ subject }: Candidate): number =>
@@ -157,8 +173,7 @@ async function withoutDoubts(
     };
     // Another promise is plausible only if the history keeps it.
     if (about === 'what is checked' && other.found.valid !== true) continue;
-    if (about === 'how the registers start' && other.found.valid === true)
-      other = await confirmed(other, restated.request, context);
+    if (other.found.valid === true) other = await confirmed(other, restated.request, context);
     if (other.found.valid === false) {
       const shown = `${evidence}; the history is invalid with ${choices[1]} too, as shown`;
       return { subject: other.subject, found: { ...found, ...other.found, hint: shown } };

@@ -2,14 +2,13 @@
  * Finds the arguments, results and keys that no name has identified. The evidence is which functions have a
  * value in a column, and whether reads return there what writes have stored.
  */
-import { excerpt } from '../../store/line-error.ts';
 import type { OpFields } from '../../store/op-parser.ts';
 import { EXPECTED, fieldNamed, nameWords, quotedNames, REPLACEMENT } from '../field-names.ts';
 import { looksLikeError, meaningOfWord, wordOf } from '../outcome-words.ts';
 import { isRead } from '../vocabulary.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
-import { ignoring, type Question, whichColumn } from './question.ts';
+import { asFlags, ignoring, type Question, whichColumn } from './question.ts';
 
 const SCOPE = /^(table|bucket|namespace|collection|database|db|keyspace|tenant)(_?(id|name))?$/i;
 const OBJECT =
@@ -164,7 +163,7 @@ export function bindArgument(draft: Draft): Question | undefined {
     if (candidates.length === 1) mapping.columns.value.push(...candidates);
     else if (filled.length > 0 && (kind === 'write' || kind === 'put')) {
       const others = `the other fields are ${quotedNames(filled.map(({ path }) => path))}`;
-      const problem = `no ${kind} has a "value" (if that is right, pass --fields value=${mapping.columns.value[0]?.path ?? ''})`;
+      const problem = `no ${kind} has a "value" (if that is right, pass ${asFlags({ fields: { value: mapping.columns.value[0]?.path ?? '' } })})`;
       throw draft.rejection(`${problem}; ${others}: map one with --fields value=NAME`, requests[0]);
     }
   }
@@ -218,8 +217,7 @@ export function bindResult(draft: Draft): Question | undefined {
   if (shown.length > 0) return draft.bindOne('output', shown);
   const nested = filled.find(({ parent }) => parent !== undefined && mapping.columns.output.includes(parent));
   if (nested !== undefined && responses.every((each) => mapping.get('output', each) === undefined)) {
-    const name = excerpt(nested.path);
-    const choice = `name it, as in --fields output=${name}, or pass --ignore-fields ${name}`;
+    const choice = `name it, as in ${asFlags({ fields: { output: nested.path } })}, or pass ${asFlags(ignoring([nested]).options)}`;
     throw draft.rejection(`no read has a "value" in its output; if another field is the result, ${choice}`);
   }
   if (candidates.length === 0 || !isNull) return undefined;

@@ -31,7 +31,9 @@ import { bindAdjacentTimes, bindPositionalValue } from './positional-columns.ts'
 import { isBlank, type Profile } from './profile.ts';
 import type { Question } from './question.ts';
 import { bindRange } from './range-columns.ts';
+import { askAboutCasFlags, askAboutDeleteCounts, askAboutHttpStatuses } from './result-columns.ts';
 import { askAboutAmounts, inferResults, requireTotals } from './result-conventions.ts';
+import { askAboutOrderlessTimes, inferFirstHour, rejectUnreadableTimes } from './time-evidence.ts';
 import { releaseTimedResults } from './timed-results.ts';
 
 /** Each step sees only the columns that the steps before it have left. */
@@ -46,6 +48,9 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   bindResultTags,
   bindAdjacentTimes,
   bindShape,
+  rejectUnreadableTimes,
+  askAboutOrderlessTimes,
+  inferFirstHour,
   releaseResponseIds,
   openOutput,
   bindOutcomes,
@@ -55,6 +60,9 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   bindCasArguments,
   bindArgument,
   bindResult,
+  askAboutHttpStatuses,
+  askAboutCasFlags,
+  askAboutDeleteCounts,
   requireTotals,
   askAboutAmounts,
   bindRange,

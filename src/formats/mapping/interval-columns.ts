@@ -8,6 +8,7 @@ import { fieldNamed, nameWords, quotedNames, unitInName } from '../field-names.t
 import { roleOfName } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';
 import {
+  endTime,
   epochUnitOf,
   isOpenEnd,
   isoTimeNs,
@@ -55,7 +56,8 @@ export function successions(
 }
 
 export function intervalBetween([from, to]: Bounds, record: OpFields): Interval | undefined {
-  const [start, end] = [numericTime(from.in(record)), numericTime(to.in(record))];
+  const start = numericTime(from.in(record));
+  const end = endTime(to.in(record), start ?? 0);
   return start === undefined || end === undefined || isOpenEnd(end, start) ? undefined : [start, end];
 }
 
@@ -63,6 +65,18 @@ export function intervalBetween([from, to]: Bounds, record: OpFields): Interval 
 export function ordersCalls({ records }: Draft, bounds: Bounds): boolean {
   const intervals = records.map((each) => intervalBetween(bounds, each)).filter((each) => !!each);
   return Math.min(...intervals.map(([, end]) => end)) < Math.max(...intervals.map(([start]) => start));
+}
+
+/**
+ * Whether the columns may bound the calls of clients that pipeline their requests. Both then advance through
+ * the same range, unlike a row number and a byte offset. A deadline follows its start at a fixed distance.
+ */
+function mayBePipelined({ records }: Draft, bounds: Bounds): boolean {
+  const intervals = records.map((each) => intervalBetween(bounds, each)).filter((each) => !!each);
+  const [starts, ends] = [intervals.map(([start]) => start), intervals.map(([, end]) => end)];
+  const first = Math.min(...starts);
+  const lengths = new Set(intervals.map(([start, end]) => (end - start).toPrecision(3)));
+  return lengths.size > 1 && Math.max(...starts) - first >= (Math.max(...ends) - first) / 2;
 }
 
 function isTimeWord(word: string): boolean {
@@ -139,18 +153,23 @@ export function bindInterval(draft: Draft): Question | undefined {
   const isClock = (column: Column) =>
     ['start', 'end'].includes(fieldNamed(column.name) ?? '') ||
     nameWords(column.path).some(isTimeWord) ||
+    isoTimeNs(String(draft.values(column)[0])) !== undefined ||
     epochUnitOf(numericTime(draft.values(column)[0]) ?? 0) !== undefined;
   const evidence = (bounds: Bounds) => successions(draft, (record) => intervalBetween(bounds, record));
-  const plausible = ordered.filter(
+  const ordering = ordered.filter(
     (bounds) =>
       bounds.some((each) => spare.includes(each)) &&
       !outputs.includes(bounds[0]) &&
       !draft.timePairs.some(([start]) => start === bounds[1]) &&
       bounds.every((each) => isClock(each) || new Set(draft.values(each)).size > records.length / 2) &&
-      ordersCalls(draft, bounds) &&
-      (evidence(bounds).overlaps === 0 ||
-        draft.timePairs.some(([start, end]) => start === bounds[0] && end === bounds[1])),
+      ordersCalls(draft, bounds),
   );
+  const plausible = ordering.filter(
+    (bounds) =>
+      evidence(bounds).overlaps === 0 ||
+      draft.timePairs.some(([start, end]) => start === bounds[0] && end === bounds[1]),
+  );
+  const pipelined = ordering.filter((bounds) => mayBePipelined(draft, bounds));
   // A name such as `at` says that a column is a time, but not that it bounds the call.
   const isVague = (column: Column) => spare.includes(column) && nameWords(column.path).every(isTimeWord);
   const named = ordered.filter(
@@ -158,11 +177,13 @@ export function bindInterval(draft: Draft): Question | undefined {
       areNamedAsPair(bounds) &&
       (plausible.includes(bounds) || (bounds.some(isClock) && !bounds.some(isVague))),
   );
-  const candidates = named.length > 0 ? named : plausible;
-  if (candidates.length === 0) return undefined;
+  const candidates = [named, plausible, pipelined].find((each) => each.length > 0);
+  if (candidates === undefined) return undefined;
   const isCertain =
     named.length > 0 ||
-    plausible.some((bounds) => bounds.every(isClock) || evidence(bounds).count >= SUCCESSIONS_MIN);
+    plausible.some((bounds) => bounds.every(isClock) || evidence(bounds).count >= SUCCESSIONS_MIN) ||
+    // Beside a column that is named as the time, a later one may be when a log received the record.
+    candidates.every((bounds) => bounds.every((each) => isClock(each) && !columns.time.includes(each)));
   if (isCertain && candidates.length === 1) {
     const [start, end] = candidates[0]!;
     columns.output = columns.output.filter((each) => each !== end);
@@ -208,7 +229,7 @@ export function bindDuration(draft: Draft): Question | undefined {
   const all = candidates.flatMap((column) => durationReadings(draft, anchor, column));
   const fitting = all.filter(({ fits }) => fits);
   const proven = fitting.filter(({ isProven }) => isProven);
-  if (isInferred && proven.length === 0) return unprovenDurations(draft, anchor, fitting);
+  if (isInferred && proven.length === 0) return unprovenDurations(draft, anchor, all);
   // Porcupine lets the calls of a client overlap, so a column that is certainly a duration need not fit.
   const readings = isInferred ? proven : fitting.length > 0 ? fitting : all;
   const [first] = readings;
@@ -232,10 +253,11 @@ export function bindDuration(draft: Draft): Question | undefined {
 function unprovenDurations(
   draft: Draft,
   anchor: Column,
-  fitting: readonly DurationReading[],
+  all: readonly DurationReading[],
 ): Question | undefined {
   const { mapping } = draft;
-  const spans = fitting.filter(
+  const fitting = all.filter(({ fits }) => fits);
+  const spans = (fitting.length > 0 ? fitting : all.filter(({ mayOverlap }) => mayOverlap)).filter(
     ({ column }) =>
       unitInName(column.name) ||
       (areNamedAsPair([column, anchor]) && haveDifferentClocks(draft, [column, anchor])),
@@ -269,8 +291,8 @@ function unprovenDurations(
 function durationAdvice(anchor: Column, readings: readonly DurationReading[]): string {
   const choices = [...new Set(readings.map(({ column }) => column))].map((column) => {
     const { side, options } = readings.find((each) => each.column === column)!;
-    const duration = excerpt(column.path) + (options.fields?.duration === column.path ? '' : ':UNIT');
-    const fields = { [side]: excerpt(anchor.path), duration };
+    const duration = column.path + (options.fields?.duration === column.path ? '' : ':UNIT');
+    const fields = { [side]: anchor.path, duration };
     return asFlags({ fields }) + (options.timeUnit === undefined ? '' : ' --time-unit UNIT');
   });
   const remarks = choices.some((each) => each.includes('UNIT'))
@@ -288,6 +310,8 @@ interface DurationReading extends Answer {
   readonly scale: { unit: number; slack: number };
   /** No two calls of a client overlap. */
   readonly fits: boolean;
+  /** The column may be a measurement of calls, if their clients pipeline them. */
+  readonly mayOverlap: boolean;
   /** The fit is no accident: many calls would overlap if they had the durations of other calls. */
   readonly isProven: boolean;
   /** That is too coarse for a measurement of calls. */
@@ -336,6 +360,7 @@ function durationReadings(draft: Draft, anchor: Column, column: Column): Duratio
           timeUnit,
           scale: { unit, slack },
           fits,
+          mayOverlap: known !== undefined && !isInWholeSeconds && new Set(draft.values(column)).size > 1,
           isProven,
           isInWholeSeconds,
         });
@@ -358,7 +383,7 @@ export function orderList(draft: Draft): Question | undefined {
   const isBare = !mapping.has('time') && !mapping.has('type') && draft.unbound().length === 0;
   const isPerClient = mapping.has('process') && !mapping.has('f') && clients.size === records.length;
   if (mapping.argumentForm === 'accesses' && isBare && isPerClient && !mapping.isGiven('value')) {
-    const choice = `pass --fields value=${excerpt(mapping.path('value'))} if each is one transaction`;
+    const choice = `pass ${asFlags({ fields: { value: mapping.path('value') } })} if each is one transaction`;
     throw draft.rejection(
       `each client has one list of operations; ${choice}, or else write one record per operation`,
     );
@@ -370,9 +395,9 @@ export function orderList(draft: Draft): Question | undefined {
   mapping.isSequential = sequential === 'yes';
   if (sequential !== undefined) return undefined;
   const [duration] = mapping.has('time') ? durationCandidates(draft) : [];
-  const fields = duration === undefined ? 'start=NAME,end=NAME' : `duration=${excerpt(duration.path)}`;
+  const fields = duration === undefined ? { start: 'NAME', end: 'NAME' } : { duration: duration.path };
   return {
-    message: `the records do not say when each call started and ended, unless --fields ${fields} does`,
+    message: `the records do not say when each call started and ended, unless ${asFlags({ fields })} does`,
     answers: [
       { options: { sequential: 'yes' } },
       { options: { sequential: 'no' }, isLiteral: true, isRelaxed: true },

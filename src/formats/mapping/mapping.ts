@@ -1,7 +1,6 @@
 /** A mapping says what each column of a file means. Under a mapping, a record can be read in only one way. */
 
 import { isRecord } from '../../core/record.ts';
-import { excerpt } from '../../store/line-error.ts';
 import type { OpFields } from '../../store/op-parser.ts';
 import { FIELDS, type Field, quotedNames } from '../field-names.ts';
 import { type OutcomeName, outcomeMappingOf, type Role, wordOf } from '../outcome-words.ts';
@@ -9,6 +8,7 @@ import type { MappingOptions } from '../read-options.ts';
 import type { TimeUnit } from '../times.ts';
 import { type EventType, functionOf, typeNamed, usualFunction } from '../vocabulary.ts';
 import { type Column, isBlank } from './profile.ts';
+import { asFlags } from './question.ts';
 
 export const JEPSEN_FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'index', 'error'] as const;
 
@@ -74,6 +74,10 @@ export class Mapping {
   /** The calls of a list ran one after another. */
   isSequential = false;
   timeUnit: TimeUnit | undefined;
+  /** Clock times before this hour belong to the next day. */
+  firstHour = 0;
+  /** The columns of outcomes that hold HTTP statuses. */
+  readonly httpStatusPaths = new Set<string>();
   /** One unit of a duration, and the error of a rounded timestamp, in the unit of the times. */
   durationScale = { unit: 1, slack: 0 };
   results!: ResultConventions;
@@ -168,11 +172,12 @@ export class Mapping {
 
   notes(): string[] {
     const renamed = FIELDS.filter((field) => !this.isGiven(field) && this.path(field) !== field).map(
-      (field) => `${field}=${excerpt(this.path(field))}`,
+      (field) => [field, this.path(field)],
     );
     const outcomes = this.outcomeColumns.filter(({ role }) => role).map(({ column }) => column.path);
     const notes = [...this.assumptions];
-    if (renamed.length > 0) notes.push(`fields are read as with --fields ${renamed}`);
+    if (renamed.length > 0)
+      notes.push(`fields are read as with ${asFlags({ fields: Object.fromEntries(renamed) })}`);
     if (outcomes.length > 0) notes.push(`outcomes are read from ${quotedNames(outcomes)}`);
     if (this.ignored.size > 0)
       notes.push(

@@ -9,7 +9,7 @@ import { isRead, usualFunction } from '../vocabulary.ts';
 import { type Draft, JEPSEN_EXTRAS } from './draft.ts';
 import { variantName } from './mapping.ts';
 import { type Column, isBlank } from './profile.ts';
-import { type Question, whichColumn } from './question.ts';
+import { asFlags, type Question, whichColumn } from './question.ts';
 
 /** As in `--fields duration=latency:ms`. */
 export const GIVEN_UNIT = /:(ns|us|ms|s)$/;
@@ -41,7 +41,7 @@ export function bindGiven(draft: Draft): undefined {
     ) {
       const others = quotedNames(draft.spare().map(({ path }) => path));
       throw draft.rejection(
-        `--fields ${field}=${name}: no operation has a field "${name}"; there are ${others}`,
+        `${asFlags({ fields: { [field]: name } })}: no operation has a field "${name}"; there are ${others}`,
       );
     }
     mapping.columns[field] = columns;
@@ -104,6 +104,13 @@ export function bindFunction(draft: Draft): Question | undefined {
   );
   const namesInvocations = (column: Column) =>
     invocations.length > 0 && invocations.every((each) => isFunction(column.in(each)));
+  // If each function occurs with `req` and with `resp`, those two words are kinds of event, and no functions.
+  const tagsFunctions = (column: Column) =>
+    new Set(draft.values(column)).size === 2 &&
+    draft.unbound().some((other) => {
+      const pairs = new Set(draft.records.map((each) => JSON.stringify([other.in(each), column.in(each)])));
+      return draft.share(other, isFunction) === 1 && pairs.size === 2 * new Set(draft.values(other)).size;
+    });
   const rank = (column: Column): number | undefined => {
     const field = /^kind$/i.test(column.name) ? 'type' : fieldNamed(column.name);
     const parent = column.parent && fieldNamed(column.parent.name);
@@ -113,6 +120,7 @@ export function bindFunction(draft: Draft): Question | undefined {
     const known = draft.share(column, isFunction);
     const isInRequest = column.parent === undefined || parent === 'f' || parent === 'value';
     if (known > 0 && isInRequest && (field === 'f' || field === 'type')) return column.parent ? 2 : 1;
+    if (field === 'f' && known === 0 && tagsFunctions(column)) return undefined;
     if (field === 'f' && isInRequest && draft.share(column, (each) => typeof each === 'string') > 0) return 3;
     if ((known > 0.5 || namesInvocations(column)) && field !== 'key' && field !== 'process') return 4;
     if (!isInRequest || draft.share(column, isRecord) > 0) return undefined;

@@ -4,6 +4,7 @@ import { isRecord } from '../../core/record.ts';
 import { fieldNamed, quotedNames } from '../field-names.ts';
 import {
   flagOf,
+  isHttpStatus,
   isStrongWord,
   looksLikeError,
   meaningOfHttpStatus,
@@ -84,9 +85,6 @@ export function bindOutcomes(draft: Draft): undefined {
   }
 }
 
-/** The blocks of status codes that servers and proxies use. */
-const HTTP_STATUS = /^([23]0[0-8]|4[0-3]\d|451|5[0-2]\d|[45]99)$/;
-
 /** A column may have the name of an outcome, and values that no outcome would have. */
 export function askAboutOutcomes(draft: Draft): Question | undefined {
   const { mapping } = draft;
@@ -113,9 +111,7 @@ export function askAboutOutcomes(draft: Draft): Question | undefined {
 function hasForeignCodes({ mapping, calls }: Draft, column: Column): boolean {
   const codes = calls.flatMap(({ response }) => (response ? [column.in(response)] : []));
   const isForeign = (code: unknown) =>
-    meaningOfHttpStatus(code) !== undefined &&
-    !HTTP_STATUS.test(String(code)) &&
-    !mapping.words.has(wordOf(code));
+    meaningOfHttpStatus(code) !== undefined && !isHttpStatus(code) && !mapping.words.has(wordOf(code));
   return codes.every(Boolean) && codes.some(isForeign);
 }
 
@@ -143,6 +139,11 @@ function columnRole(draft: Draft, column: Column): Role | undefined {
   const values = draft.values(column);
   const isGiven = mapping.columns.outcome.includes(column);
   if (values.every((each) => flagOf(each) !== undefined)) {
+    const isOfCas = draft.calls.every(
+      ({ kind, response }) => kind === 'cas' || !flagOf(column.in(response ?? {})),
+    );
+    if (named === undefined && isGiven && isOfCas && draft.calls.some(({ kind }) => kind === 'cas'))
+      return 'swapped';
     if (named !== undefined || isGiven) return named ?? 'success';
     return fieldNamed(column.name) === 'output' ? 'swapped' : undefined;
   }

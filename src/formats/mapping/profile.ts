@@ -8,6 +8,7 @@ import { isRecord } from '../../core/record.ts';
 import type { OpFields } from '../../store/op-parser.ts';
 import { fieldNamed } from '../field-names.ts';
 import { looksLikeError, meaningOfWord, wordOf } from '../outcome-words.ts';
+import { clockHour } from '../times.ts';
 import { usualFunction } from '../vocabulary.ts';
 
 const HEAD_RECORDS = 1000;
@@ -66,10 +67,11 @@ export class Column {
   }
 }
 
-/** A value that may state an outcome is its own kind. */
+/** A value that may state an outcome is its own kind, and so is each hour of a clock. */
 function valueKind(value: unknown): unknown {
   if (!value || value === true || value === 1) return value;
   if (typeof value !== 'string') return Array.isArray(value) ? Array : typeof value;
+  if (clockHour(value) !== undefined) return value.slice(0, 3);
   if (!/\d/.test(value) && meaningOfWord(wordOf(value)) !== undefined) return value;
   return looksLikeError(value) ? Error : String;
 }

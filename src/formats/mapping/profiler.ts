@@ -3,6 +3,7 @@ import type { OpFields } from '../../store/op-parser.ts';
 import { type CellReader, Spellings } from '../csv-cells.ts';
 import { fieldNamed } from '../field-names.ts';
 import type { RecordSink } from '../format.ts';
+import { clockHour } from '../times.ts';
 import { isOpType } from '../vocabulary.ts';
 import { Profile } from './profile.ts';
 
@@ -34,6 +35,8 @@ export class Profiler implements RecordSink {
     const { profile } = this;
     profile.add(record, this.#line);
     this.#mayStop &&= isOpType(record.type) && record.process !== undefined;
+    // A later record may be the first after midnight.
+    this.#mayStop &&= clockHour(record.time) === undefined;
     if (!this.#mayStop || profile.head.size < JEPSEN_RECORDS_MAX) return;
     const isRenamed = (name: string) =>
       ['f', 'value', 'key'].some((field) => field !== name && field === fieldNamed(name));

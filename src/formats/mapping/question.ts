@@ -6,6 +6,7 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import { excerpt } from '../../store/line-error.ts';
 import type { Field } from '../field-names.ts';
 import type { MappingOptions } from '../read-options.ts';
+import type { Mapping } from './mapping.ts';
 import type { Column } from './profile.ts';
 
 export interface Answer {
@@ -27,6 +28,8 @@ export interface Question {
   readonly answers: readonly Answer[];
   /** A rejection under one answer does not speak for the others, so it rejects the file. */
   readonly needsAllAnswers?: boolean;
+  /** The true reading may be none of the answers, so the file is valid only if the user chooses one. */
+  readonly needsConfirmation?: boolean;
 }
 
 export function whichColumn(field: Field, columns: readonly Column[]): Question {
@@ -38,6 +41,14 @@ export function whichColumn(field: Field, columns: readonly Column[]): Question 
 /** The literal answer that these columns mean nothing. */
 export function ignoring(columns: readonly Column[]): Answer {
   return { options: { ignoreFields: [...new Set(columns.map(({ path }) => path))] }, isLiteral: true };
+}
+
+/** For each of these values of a flag, the answer that it marks the calls that did not succeed. */
+export function flagAnswers(mapping: Mapping, path: string, failures: readonly boolean[]): Answer[] {
+  return failures.map((failure) => {
+    const field = failure ? 'error' : 'outcome';
+    return { options: { fields: { [field]: [...mapping.paths(field), path].join('+') } } };
+  });
 }
 
 export function withAnswer(given: MappingOptions, { options }: Answer): MappingOptions {
