@@ -5,9 +5,17 @@ import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history/history.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
+import { ESCAPED_COMMA } from '../formats/mapping/question.ts';
 import type { OutcomeMapping } from '../formats/outcome-words.ts';
 import type { Clients } from '../formats/processes.ts';
-import { FORMATS, type FormatName, formatNamed, type Reading, readingsOf } from '../formats/read.ts';
+import {
+  type DeferredQuestion,
+  FORMATS,
+  type FormatName,
+  formatNamed,
+  type Reading,
+  readingsOf,
+} from '../formats/read.ts';
 import { TIME_POINTS } from '../formats/read-options.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -54,6 +62,9 @@ export interface LoadedHistory {
   readonly isLossy?: boolean;
   readonly answers?: Reading['answers'];
   readonly unconfirmed?: Reading['unconfirmed'];
+  /** For a file of several runs: each of them, by its id. */
+  readonly runs?: ReadonlyMap<string, LoadedHistory> | undefined;
+  readonly deferred?: readonly (Omit<DeferredQuestion, 'readings'> & { readings(): LoadedHistory[] })[];
   /** The file's column of results, unless the user has named it. */
   readonly resultColumn?: string | undefined;
 }
@@ -166,25 +177,35 @@ function loadFile(request: HistoryRequest, wanted: 'all' | 'literal'): LoadedHis
       : { sequential: choiceOf('--sequential', sequential, ['yes', 'no'] as const) }),
     functions,
     keyTuples: choiceOf('--key-tuples', keyTuples, KEY_TUPLES),
-    fields,
-    ignoreFields,
+    fields: Object.fromEntries(Object.entries(fields).map(([field, name]) => [field, columnName(name)])),
+    ignoreFields: ignoreFields.map(columnName),
     outcomes: outcomes as OutcomeMapping,
     ignoreTimes,
     sortByTime,
   };
-  return readingsOf(paths, options, wanted).map(({ read, ...reading }) => {
-    const { title, realtime, isExcerpt = false } = FORMATS[read.format];
-    const notes = [`read as ${title} (${read.format})`, ...read.notes];
-    return {
-      ...read,
-      ...reading,
-      name: paths.join(' + '),
-      complete: true,
-      notes,
-      isExcerpt,
-      isOfSessions: !realtime,
-    };
-  });
+  return readingsOf(paths, options, wanted).map((reading) => loaded(reading, paths.join(' + ')));
+}
+
+function loaded({ read, runs, deferred = [], ...reading }: Reading, name: string): LoadedHistory {
+  const { title, realtime, isExcerpt = false } = FORMATS[read.format];
+  return {
+    ...read,
+    ...reading,
+    name,
+    complete: true,
+    notes: [`read as ${title} (${read.format})`, ...read.notes],
+    isExcerpt,
+    isOfSessions: !realtime,
+    runs: runs && new Map([...runs].map(([id, run]) => [id, loaded(run, name)])),
+    deferred: deferred.map((each) => ({
+      ...each,
+      readings: () => each.readings().map((other) => loaded(other, name)),
+    })),
+  };
+}
+
+function columnName(typed: string): string {
+  return typed.replaceAll(ESCAPED_COMMA, ',');
 }
 
 function choiceOf<T extends string>(option: string, text: string, choices: readonly T[]): T {

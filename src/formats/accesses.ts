@@ -13,7 +13,7 @@ export const MICRO_NAMES: ReadonlyMap<unknown, string> = new Map([
   ['put', 'w'],
 ]);
 
-function microName(word: unknown): string | undefined {
+export function microName(word: unknown): string | undefined {
   const kind = usualFunction(word);
   return kind === 'append' ? kind : MICRO_NAMES.get(kind);
 }

@@ -34,6 +34,8 @@ const UNNAMED_FIELDS = [
   'ttl',
   'revision',
   'removed',
+  'transaction',
+  'run',
 ] as const;
 
 type NamedField = keyof typeof SYNONYMS;

@@ -386,8 +386,9 @@ export class Outcomes {
 
   /** Returns what to report. Throws `LineError`. */
   finish(): string[] {
+    // The status of a transaction may be in its last record only.
     for (const [path, { saysOk, blankLine }] of this.#columns)
-      if (saysOk && blankLine !== undefined)
+      if (saysOk && blankLine !== undefined && !this.#mapping.has('transaction'))
         throw new EarlierLineError(
           `"${excerpt(path)}" is empty; it must be ok, fail, or info if unknown`,
           blankLine,

@@ -16,6 +16,7 @@ import { type Answer, asFlags, type Question, withAnswer } from './mapping/quest
 import type { Clients } from './processes.ts';
 import type { MappingOptions } from './read-options.ts';
 import { type RecordedHistory, type RecordOptions, Records } from './records.ts';
+import { shareState, valuesOfRun } from './runs.ts';
 import type { Durations } from './times.ts';
 
 export { FORMAT_NAMES, FORMATS, type FormatName, formatNamed } from './detection.ts';
@@ -54,6 +55,18 @@ export interface Reading extends Pick<Answer, 'isRelaxed' | 'isLossy'> {
   readonly keylessAt: string | undefined;
   /** The file and line of the event at this index. It reads the file again. */
   positionOf(index: number): string;
+  /** For a file of several runs: each of them, by its id. The other fields describe the first. */
+  readonly runs?: ReadonlyMap<string, Reading> | undefined;
+  /** The questions whose other answers matter only if this reading is not valid. */
+  readonly deferred?: readonly DeferredQuestion[];
+}
+
+export interface DeferredQuestion {
+  readonly question: string;
+  /** The options that confirm the reading at hand. */
+  readonly flags: string;
+  /** The plausible readings under the other answers. It reads the file again. */
+  readings(): Reading[];
 }
 
 /** Each reading is held in memory, and is checked. */
@@ -77,7 +90,13 @@ export function readingsOf(
   const files = new HistoryFiles(path, options);
   try {
     const reader = new Reader(files, options);
-    return wanted === 'all' ? reader.allReadings(options) : [reader.literalReading(options)];
+    if (wanted === 'all') return reader.allReadings(options);
+    const reading = reader.literalReading(options);
+    if (reading.runs === undefined) return [reading];
+    throw new BadInputError(
+      'bad-option',
+      `the file has ${reading.runs.size} runs, and only check reads more than one`,
+    );
   } finally {
     files.close();
   }
@@ -138,7 +157,7 @@ class Reader {
       try {
         const found = this.allReadings(withAnswer(options, answer), reused(attempt, answer));
         if (question.answers.length === 1 && answer.isLiteral) return found;
-        for (const reading of found)
+        for (const reading of found.filter((each) => isPlausible(each, answer)))
           readings.push({
             ...reading,
             choice: `${asFlags(answer.options)} ${reading.choice}`.trim(),
@@ -179,18 +198,36 @@ class Reader {
       ? undefined
       : spellings.pointQuestion(mapping.paths('time', 'start', 'end'));
     if (points !== undefined) return { questions: [points] };
-    const {
-      history,
-      format,
-      notes,
-      realtime,
-      durations,
-      finalReadsFrom,
-      keylessLine,
-      questions,
-      clients,
-      initial,
-    } = this.#parse(mapping);
+    const { format, runs } = this.#parse(mapping);
+    const readings = new Map([...runs].map(([id, run]) => [id, this.#reading(mapping, format, id, run)]));
+    // Several runs may raise the same question.
+    const raised = [...runs.values()].flatMap((run) => run.questions);
+    const questions = [
+      ...new Map(raised.toReversed().map((each) => [JSON.stringify(each.answers), each])).values(),
+    ].reverse();
+    const deferred = mapping.deferredQuestions.map((question) => this.#deferred(options, question));
+    const [first] = readings.values();
+    return { reading: { ...first!, runs: readings.size > 1 ? readings : undefined, deferred }, questions };
+  }
+
+  #deferred(options: MappingOptions, question: Question): DeferredQuestion {
+    const literal = question.answers.find(({ isLiteral }) => isLiteral)!;
+    const others = { ...question, answers: question.answers.filter((each) => each !== literal) };
+    const readings = (): Reading[] => {
+      this.#branches = 1;
+      try {
+        return this.allReadings(options, { questions: [others] });
+      } catch (thrown) {
+        if (thrown instanceof BadInputError) return [];
+        throw thrown;
+      }
+    };
+    return { question: this.#rejection(question).message, flags: asFlags(literal.options), readings };
+  }
+
+  #reading(mapping: Mapping, format: FormatName, id: string, run: RecordedHistory): Reading {
+    const files = this.#files;
+    const { history, notes, realtime, durations, finalReadsFrom, keylessLine, clients, initial } = run;
     const keylessAt = keylessLine === undefined ? undefined : files.position(keylessLine);
     if (files.isMerged)
       notes.unshift(`files merged by their times, which must be of one clock: ${files.count}`);
@@ -199,21 +236,21 @@ class Reader {
     const read = finalReadsFrom === undefined ? whole : { ...whole, finalReadsFrom };
     const positionOf = (index: number) => {
       let found = 1;
-      this.#parse(mapping, (each, line) => {
-        if (each === index) found = line;
+      this.#parse(mapping, (each, line, ofRun = '') => {
+        if (each === index && ofRun === id) found = line;
       });
       return files.position(found);
     };
     const resultColumn = mapping.isGiven('output')
       ? undefined
       : mapping.path(mapping.results.readsHaveOutput ? 'output' : 'value');
-    return {
-      reading: { read, choice: '', clients, initial, resultColumn, keylessAt, positionOf },
-      questions,
-    };
+    return { read, choice: '', clients, initial, resultColumn, keylessAt, positionOf };
   }
 
-  #parse(mapping: Mapping, onEvent?: RecordOptions['onEvent']): RecordedHistory & { format: FormatName } {
+  #parse(
+    mapping: Mapping,
+    onEvent?: RecordOptions['onEvent'],
+  ): { runs: Map<string, RecordedHistory>; format: FormatName } {
     const { isMerged, line } = this.#files;
     const { profile, spellings } = this.#profiler;
     return this.#files.located(() => {
@@ -223,9 +260,16 @@ class Reader {
         records ??= new Records(mapping, { format, profile, spellings, isMerged, line, onEvent });
         format.read(window, records);
       });
-      return { ...records!.finish(), format: name };
+      return { runs: records!.finish(), format: name };
     });
   }
+}
+
+function isPlausible({ runs }: Reading, { needsSeparateRuns }: Answer): boolean {
+  return (
+    !needsSeparateRuns ||
+    !shareState([...(runs?.values() ?? [])].map(({ read }) => valuesOfRun(read.history)))
+  );
 }
 
 function reused(attempt: Attempt, { isAssumed }: Answer): Attempt | undefined {

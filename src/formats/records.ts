@@ -13,6 +13,7 @@ import { missingField, quotedNames } from './field-names.ts';
 import type { HistoryFormat, PlainTxn, RecordSink } from './format.ts';
 import { Intake } from './intake.ts';
 import { EarlierLineError, LineOrder } from './line-order.ts';
+import { valueId } from './mapping/data-columns.ts';
 import { mapLateColumns } from './mapping/derive.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import { isBlank, type Profile } from './mapping/profile.ts';
@@ -25,6 +26,7 @@ import { withKeysInValues } from './ranges.ts';
 import { SkippedLines } from './skipped-lines.ts';
 import { inTimeOrder, pipeliningClients, separateFiles } from './time-order.ts';
 import { type Durations, isOpenEnd, numericTime, rescale, Times, unitNs } from './times.ts';
+import { type StatementSource, Transactions } from './transactions.ts';
 import {
   argumentOf,
   checkSuccess,
@@ -39,8 +41,8 @@ export interface RecordOptions {
   readonly format: HistoryFormat;
   readonly profile: Profile;
   readonly spellings: Spellings;
-  /** Receives the index in the history and the line of each event. */
-  readonly onEvent?: ((index: number, line: number) => void) | undefined;
+  /** Receives the index in its history, the line and the run of each event. */
+  readonly onEvent?: ((index: number, line: number, run?: string) => void) | undefined;
   /** The records are those of several files. */
   readonly isMerged: boolean;
   /** The line of the current record, counted over all files. */
@@ -78,6 +80,8 @@ interface Event {
   line?: number;
   file?: number;
   readonly isFinal?: boolean;
+  /** Identifies the transaction of a statement in the whole file. */
+  readonly transaction?: string | undefined;
 }
 
 type Interval = readonly [start: number, end: number | undefined];
@@ -91,6 +95,11 @@ export class Records implements RecordSink {
   readonly #orderedBy: 'both' | 'lines' | 'times';
   readonly #keepsStandardRecords: boolean;
   readonly #skipped: SkippedLines;
+  /** For a file of several runs: the records of each. Undefined for those records themselves. */
+  readonly #runs: Map<string, Records> | undefined;
+  #run: Records | undefined;
+  /** For a file of statements: the source of each event. */
+  readonly #statements: StatementSource[] | undefined;
   readonly #processes: Processes;
   readonly #times: Times;
   readonly #order: LineOrder;
@@ -99,7 +108,7 @@ export class Records implements RecordSink {
   readonly #operations: Operations;
   /** The pending invocation of each process, for completions that do not repeat it. */
   readonly #requests = new Map<unknown, Request>();
-  readonly #notes: string[] = [];
+  readonly #notes: string[];
   /** Decided by the first client record. */
   #shape: 'events' | 'completions' | 'calls' | undefined;
   #hasTimes: boolean | undefined;
@@ -121,7 +130,8 @@ export class Records implements RecordSink {
   #readsWithResult = 0;
   #readsWithoutResult = 0;
 
-  constructor(mapping: Mapping, options: RecordOptions) {
+  /** The records of one run share the notes and the skipped lines of the `whole` file. */
+  constructor(mapping: Mapping, options: RecordOptions, whole?: Records) {
     const { ignoreTimes, sortByTime, keyTuples = 'auto' } = mapping.options;
     this.#options = options;
     this.#mapping = mapping;
@@ -129,7 +139,10 @@ export class Records implements RecordSink {
     this.#orderedBy = ignoreTimes ? 'lines' : sortByTime || options.isMerged ? 'times' : 'both';
     this.#keepsStandardRecords = mapping.keepsStandardRecords;
     this.#processes = new Processes({ areNames: mapping.areProcessesNames });
-    this.#skipped = new SkippedLines(mapping, options.line);
+    this.#skipped = whole === undefined ? new SkippedLines(mapping, options.line) : whole.#skipped;
+    this.#notes = whole === undefined ? [] : whole.#notes;
+    this.#runs = mapping.has('run') && whole === undefined ? new Map() : undefined;
+    this.#statements = mapping.has('transaction') ? [] : undefined;
     this.#outcomes = new Outcomes(mapping, options.line);
     this.#operations = new Operations(mapping, this.#outcomes);
     this.#order = new LineOrder(options.line);
@@ -177,6 +190,7 @@ export class Records implements RecordSink {
     this.#times.endFile();
     this.#isFinalPhase = false;
     this.#requests.clear();
+    for (const run of this.#runs?.values() ?? []) run.nextFile();
   }
 
   startFinalPhase(): void {
@@ -223,12 +237,35 @@ export class Records implements RecordSink {
   add(record: OpFields): void {
     const mapping = this.#mapping;
     if (!this.#options.profile.isComplete) mapLateColumns(mapping, this.#options.profile, record);
+    if (this.#runs !== undefined && this.#addToRun(this.#runs, record)) return;
     if (isNemesis(mapping.get('process', record)) || mapping.get('f', record) === 'nemesis')
       this.#addFault(record);
     else if (this.#skipped.isMarker(record)) this.#skipped.add();
     else if (mapping.shape === 'events') this.#addRecord(record);
     else if (this.#hasIntervals) this.#addCall(record);
     else this.#addListed(record);
+  }
+
+  /** A record without a run, such as a fault, belongs to that of the record above. False for a marker. */
+  #addToRun(runs: Map<string, Records>, record: OpFields): boolean {
+    const id = this.#mapping.get('run', record);
+    if (this.#skipped.isMarker(record) && !isNemesis(this.#mapping.get('process', record))) return false;
+    if (!isBlank(id)) {
+      const name = valueId(id);
+      const onEvent = (index: number, line: number) => this.#options.onEvent?.(index, line, name);
+      this.#run = runs.get(name) ?? new Records(this.#mapping, { ...this.#options, onEvent }, this);
+      runs.set(name, this.#run);
+    }
+    if (this.#run === undefined) throw missingField('run', 'the number or the name of a run', record);
+    this.#run.add(record);
+    return true;
+  }
+
+  /** Each client may number its own transactions. */
+  #transactionOf(record: OpFields | undefined): string | undefined {
+    if (this.#statements === undefined || record === undefined) return undefined;
+    const id = this.#mapping.get('transaction', record);
+    return isBlank(id) ? undefined : valueId([this.#file, this.#mapping.get('process', record), id]);
   }
 
   /** The timestamp of a call that ran on its own serves as its start and its end. */
@@ -367,6 +404,7 @@ export class Records implements RecordSink {
       exchanges: record?.exchanges,
       time: this.#timeOf(fields.time),
       isFinal: record?.['final?'] === true || this.#isFinalPhase,
+      transaction: this.#transactionOf(record),
     };
     if (isClient) this.#inspect(event, fields, record);
     if (this.#orderedBy === 'times') {
@@ -462,6 +500,9 @@ export class Records implements RecordSink {
     }
     if (event.isFinal && event.type === 'invoke' && isRead(event.f)) this.#finalReadsFrom ??= intake.length;
     intake.add(event);
+    // A fault may add two events.
+    while (this.#statements !== undefined && this.#statements.length < intake.length)
+      this.#statements.push({ transaction: event.transaction, line: event.line ?? this.#options.line() });
     this.#options.onEvent?.(intake.length - 1, event.line ?? this.#options.line());
     if (intake.tuples.hasMisfit) this.#misfitLine ??= event.line ?? this.#options.line();
   }
@@ -547,6 +588,7 @@ export class Records implements RecordSink {
       time: start,
       line,
       file: this.#file,
+      transaction: this.#transactionOf(record),
     };
     const completion = { ...invocation, type: outcome, value: result, error, time: end! };
     this.#calls.push([invocation, end === undefined ? undefined : completion]);
@@ -555,8 +597,24 @@ export class Records implements RecordSink {
       result === undefined ? this.#readsWithoutResult++ : this.#readsWithResult++;
   }
 
-  /** Throws `LineError`. */
-  finish(): RecordedHistory {
+  /** The history of each run, by its id. Throws `LineError`. */
+  finish(): Map<string, RecordedHistory> {
+    const runs = this.#runs?.size ? [...this.#runs] : [['', this] as const];
+    const all = runs.map(([, run]) => run);
+    // A run without any result is no sign of an unmapped field, if another run has results.
+    const [hasValues, results] = [
+      all.some((run) => run.#hasValues),
+      all.some((run) => run.#readsWithResult > 0),
+    ];
+    for (const run of all) {
+      run.#initial = this.#initial;
+      run.#hasValues = hasValues;
+      if (results) run.#readsWithoutResult = 0;
+    }
+    return new Map(runs.map(([id, run]) => [id, run.#finishRun()]));
+  }
+
+  #finishRun(): RecordedHistory {
     const clients = this.#processes.clients();
     this.#addSetUp();
     this.#outcomes.rejectUnknownWords();
@@ -577,7 +635,10 @@ export class Records implements RecordSink {
     const orderQuestion = this.#order.question(rule, unitNs(scale.unit), times);
     const orderNotes = order === 'times' || orderQuestion ? [] : this.#order.accept(unitNs(scale.unit));
     const { history: parsed, notes, mayHaveTuples } = this.#intake.finish();
-    const keyed = this.#operations.withSwaps(parsed);
+    const keyed = this.#statements
+      ? new Transactions(parsed, this.#statements, (f) => mapping.kindOf(f)).joined(this.#options.onEvent)
+      : this.#operations.withSwaps(parsed);
+    if (this.#statements) notes.push('the statements of each transaction are checked as one operation');
     const joined = withKeysInValues(keyed, (f) => mapping.kindOf(f));
     if (!joined && (mapping.has('limit') || mapping.has('last')))
       throw new EarlierLineError(
@@ -586,7 +647,8 @@ export class Records implements RecordSink {
       );
     const history = joined ?? keyed;
     if (joined) notes.push('ranges span keys, so all keys are checked as one store');
-    const hasKeyFields = this.#intake.hasKeys && mapping.options.keyTuples !== 'yes' && !joined;
+    const hasKeyFields =
+      this.#intake.hasKeys && mapping.options.keyTuples !== 'yes' && !joined && !this.#statements;
     const questions = [
       orderQuestion,
       ...this.#outcomes.questions(),

@@ -6,6 +6,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
 import type { CheckVerdict } from '../../engine/check/check-verdict.ts';
+import { shownChoices } from '../../engine/check/checked-reading.ts';
 import { type CheckerRequest, validateNames } from '../../engine/check/checker-selection.ts';
 import { checkReadings } from '../../engine/check/readings.ts';
 import { notesOf, warningsOf, writeCheckReport } from '../../engine/check/report.ts';
@@ -16,7 +17,7 @@ import { areDistinct, type Clients } from '../../formats/processes.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { checkOutput } from '../../store/output-file.ts';
 import { FILES } from '../../store/run-directory.ts';
-import { displayPath, duration, labelled, plural } from '../../text/format.ts';
+import { displayPath, duration, labelled, plural, verdictWord } from '../../text/format.ts';
 import { previewLines, previewOf } from '../../text/preview.ts';
 import { type Case, caseOf } from '../../text/results/case.ts';
 import { checkLines, pipeLines, reasonLines } from '../../text/run.ts';
@@ -162,6 +163,10 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   const warnings = warningsOf({ subject, found });
   const destination = { runsDir: runsDirOf(options), out: options.text('out'), stem };
   const reproduce = commandOf(subject.run === undefined ? names : [subject.name], options);
+  const alternatives = shownChoices(found.alternatives ?? []).map(({ valid, choice }) => ({
+    valid,
+    command: `${reproduce} ${choice}`,
+  }));
   terminal.print([
     `${terminal.paint.verdict(qualifiedVerdict(valid, [{ warnings }]), valid)}  ${subject.name}`,
     ...warningLines(warnings, terminal.paint),
@@ -188,6 +193,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
       lines: subject.history.length,
       complete: subject.complete,
       ...(preview && { preview }),
+      ...(alternatives.length > 0 && { alternatives }),
     },
     cases: [{ ...checkCase(subject, found, report), warnings }],
     // Only files with times can be merged.
@@ -195,6 +201,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   });
   const next = valid === false ? nextCommand(subject, reproduce, { names, options }) : undefined;
   if (next !== undefined) terminal.print(['', labelled('next', next)]);
+  terminal.print(alternatives.map(({ valid, command }) => labelled(`for ${verdictWord(valid)}`, command)));
   if (next !== undefined && subject.run?.result?.valid === false)
     terminal.print(pipeLines(subject.run.scenario));
   if (options.flag('no-report')) return outcomeWith(null);

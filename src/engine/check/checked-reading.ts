@@ -9,6 +9,8 @@ import type { CheckerRequest } from './checker-selection.ts';
 export interface CheckedReading {
   readonly subject: LoadedHistory;
   readonly found: CheckVerdict;
+  /** For one of several runs: the number of events in the runs before it, and in all of them. */
+  readonly extent?: { readonly before: number; readonly total: number };
 }
 
 /** Plausible choices that give different verdicts. */
@@ -37,14 +39,18 @@ export interface Doubt {
 /** Of more choices than these, a message shows one for each verdict. */
 export const CHOICES_SHOWN_MAX = 4;
 
+export function shownChoices(verdicts: Disagreement['verdicts']): Disagreement['verdicts'] {
+  return verdicts.filter(
+    (each) =>
+      verdicts.length <= CHOICES_SHOWN_MAX || each === verdicts.find(({ valid }) => valid === each.valid),
+  );
+}
+
 export function disputed(
   found: Pick<CheckVerdict, 'faults'>,
   { about, verdicts, hint }: Disagreement,
 ): CheckVerdict {
-  const shown = verdicts.filter(
-    (each) =>
-      verdicts.length <= CHOICES_SHOWN_MAX || each === verdicts.find(({ valid }) => valid === each.valid),
-  );
+  const shown = shownChoices(verdicts);
   const count =
     shown.length < verdicts.length ? ` (${shown.length} of ${verdicts.length} readings are shown)` : '';
   const listed = shown.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');

@@ -5,7 +5,9 @@
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../core/record.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { isRead } from '../../formats/vocabulary.ts';
+import { excerpt } from '../../store/line-error.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';
@@ -43,7 +45,7 @@ export async function checkReadings(
   const all = await checkable(candidates, withoutNotes(context));
   if (all.length === 0) return checked(candidates[0]!, context);
   const isUnconfirmed = all.some(({ subject, found }) => found.valid === true && subject.unconfirmed);
-  const agree = !isUnconfirmed && all.every((each) => each.found.valid === all[0]!.found.valid);
+  const agree = !isUnconfirmed && all.every((each) => outcomeOf(each) === outcomeOf(all[0]!));
   const { subject, found, choice } = agree ? leastBlaming(all) : all[0]!;
   const choices = [...new Set([choice, ...all.map((each) => each.choice)])];
   const shown = all.length > CHOICES_SHOWN_MAX ? [choices[0], `and ${all.length - 1} more`] : choices;
@@ -58,14 +60,20 @@ export async function checkReadings(
   return { subject, found: disputed({ faults: found.faults }, disagreement(all)) };
 }
 
+/** An option that decides one unknown reading is advice only if it decides the others in the same way. */
+function outcomeOf({ found }: CheckedReading): string {
+  return JSON.stringify([found.valid, found.alternatives]);
+}
+
 /**
  * Of readings that are all invalid, the one that explains the longest start of its history. A reading that
  * takes two keys for one fails at the first read of the older key. The right one fails only at the real defect.
  */
 function leastBlaming<Reading extends CheckedReading>(readings: readonly Reading[]): Reading {
-  const explainedShare = ({ subject, found }: Reading): number => {
+  const explainedShare = ({ subject, found, extent }: Reading): number => {
+    const { before, total } = extent ?? { before: 0, total: subject.history.length };
     const ends = found.results.flatMap(({ anomalies }) => anomalies.map(({ ops }) => highest(ops)));
-    return -highest(ends.map((end) => -end)) / subject.history.length;
+    return (before - highest(ends.map((end) => -end))) / total;
   };
   const highest = (numbers: readonly number[]) => numbers.reduce((a, b) => Math.max(a, b), -Infinity);
   if (readings[0]!.found.valid !== false) return readings[0]!;
@@ -118,7 +126,62 @@ async function checkable(
   return all;
 }
 
+/** A reading that is not valid stays so only if no answer to a deferred question explains the file. */
 async function checked(candidate: Candidate, context: Context): Promise<CheckedReading> {
+  const { runs, deferred = [] } = candidate.subject;
+  let own = await (runs === undefined
+    ? checkedHistory(candidate, context)
+    : checkedRuns(candidate, runs, context));
+  for (const { question, flags, readings } of own.found.valid === true ? [] : deferred) {
+    const candidates = readings().map((subject) => ({ ...candidate, subject, choice: subject.choice ?? '' }));
+    const others = await checkable(candidates, withoutNotes(context));
+    const valid = others.find(({ found }) => found.valid === true);
+    if (valid !== undefined) {
+      const literal = own.found.alternatives ?? [{ valid: own.found.valid, choice: '' }];
+      const verdicts = [
+        { valid: true, choice: valid.choice },
+        ...literal.map((each) => ({ ...each, choice: `${flags} ${each.choice}`.trim() })),
+      ];
+      return {
+        ...own,
+        found: disputed(own.found, { about: 'how the file is read', verdicts, hint: question }),
+      };
+    }
+    const invalid = others.filter(({ found }) => found.valid === false);
+    if (invalid.length === 0 || own.found.valid !== false) continue;
+    const best = leastBlaming([{ ...candidate, ...own }, ...invalid]);
+    if (!invalid.includes(best)) continue;
+    const hint = `${question}; the history is invalid with ${best.choice} too, as shown`;
+    own = { ...best, found: { ...best.found, hint } };
+  }
+  return own;
+}
+
+/** Checks each run of a file on its own. The result is that of the first invalid run, or else of the first unknown one. */
+async function checkedRuns(
+  candidate: Candidate,
+  runs: ReadonlyMap<string, LoadedHistory>,
+  context: Context,
+): Promise<CheckedReading> {
+  const all: CheckedReading[] = [];
+  const total = [...runs.values()].reduce((sum, { history }) => sum + history.length, 0);
+  let before = 0;
+  for (const [id, run] of runs) {
+    const own = { ...candidate, subject: { ...candidate.subject, ...run, choice: candidate.choice } };
+    const reading = await checkedHistory(own, withoutNotes(context));
+    const note = `the file has ${runs.size} runs, which are checked separately; the details are those of run ${excerpt(id)}`;
+    const subject = { ...reading.subject, notes: [...reading.subject.notes, note] };
+    all.push({ ...reading, subject, extent: { before, total } });
+    if (reading.found.valid === false) break;
+    before += run.history.length;
+  }
+  const withVerdict = (valid: Verdict) => all.find(({ found }) => found.valid === valid);
+  const shown = withVerdict(false) ?? withVerdict('unknown') ?? all[0]!;
+  for (const note of shown.subject.notes.concat(shown.found.note ?? [])) context.observer.note(note);
+  return shown;
+}
+
+async function checkedHistory(candidate: Candidate, context: Context): Promise<CheckedReading> {
   const { subject, request } = await adapted(candidate.subject, candidate.request, context.catalog);
   const found = await check(subject, request, context);
   if (subject.keylessAt !== undefined && found.results.some(({ checker }) => checker === 'linearizable')) {
@@ -153,7 +216,30 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   const mismatch = subject.isOfSessions
     ? shapeMismatch(candidate.subject)
     : found.results.every(({ checker }) => ECHO_CHECKERS.includes(checker)) && shapeMismatch(subject);
-  return mismatch ? { subject, found: undecided(found, ...mismatchAdvice(subject, mismatch)) } : decided;
+  if (mismatch) return { subject, found: undecided(found, ...mismatchAdvice(subject, mismatch)) };
+  return withNilReadsHint(decided, request, withoutNotes(context));
+}
+
+/** Knossos takes a read of nil for one without a result, so it accepts some of Jepsen's histories that are invalid here. */
+async function withNilReadsHint(
+  invalid: CheckedReading,
+  request: CheckerRequest,
+  context: Context,
+): Promise<CheckedReading> {
+  const { subject, found } = invalid;
+  const { history, format } = subject;
+  const isNilRead = (index: number) =>
+    history.fAt(index) === 'read' && history.valueAt(Math.max(index, history.pairOf(index))) === null;
+  const isOpen =
+    found.isInvalidRegister && found.hint === undefined && !optionNamesOf(request).includes('nilReads');
+  if (!isOpen || (format !== 'edn' && format !== 'jepsen-log')) return invalid;
+  if (!found.results.every(({ anomalies }) => anomalies.every(({ ops }) => ops.some(isNilRead))))
+    return invalid;
+  const checkerOptions = { ...request.checkerOptions, 'linearizable.nilReads': 'unknown' };
+  if ((await check(subject, { ...request, checkerOptions }, context)).valid !== true) return invalid;
+  const hint =
+    'if a read of nil says nothing about the register, as in Knossos, the history is linearizable (-o nilReads=unknown)';
+  return { subject, found: { ...found, hint } };
 }
 
 /**

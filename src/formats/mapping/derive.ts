@@ -16,6 +16,7 @@ import {
 import { Draft, JEPSEN_EXTRAS } from './draft.ts';
 import { bindEventTime, bindPairing, bindResultTags, bindType, inferReturnWord } from './event-columns.ts';
 import { askAboutExpiry, askAboutPreviousValues, askAboutRevisions } from './extra-columns.ts';
+import { askAboutRuns, askAboutTransactions } from './group-columns.ts';
 import { bindDuration, bindInterval, durationCandidates, orderList } from './interval-columns.ts';
 import { JEPSEN_FIELDS, type Mapping } from './mapping.ts';
 import {
@@ -66,7 +67,9 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   requireTotals,
   askAboutAmounts,
   bindRange,
+  askAboutRuns,
   askAboutKey,
+  askAboutTransactions,
   (draft) => (draft.mapping.shape === 'list' ? orderList(draft) : undefined),
   inferResults,
   askAboutPreviousValues,

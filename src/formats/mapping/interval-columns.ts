@@ -40,8 +40,12 @@ export function successions(
   const calls = draft.records.flatMap((record, i) => {
     const [interval, process] = [intervalIn(record, i), draft.mapping.get('process', record)];
     if (interval === undefined || isBlank(process)) return [];
+    const scope = [draft.mapping.get('run', record), isPerKey && draft.mapping.get('key', record)];
     return [
-      { interval, process: isPerKey ? JSON.stringify([process, draft.mapping.get('key', record)]) : process },
+      {
+        interval,
+        process: isPerKey || draft.mapping.has('run') ? JSON.stringify([process, scope]) : process,
+      },
     ];
   });
   calls.sort((a, b) => a.interval[0] - b.interval[0] || a.interval[1] - b.interval[1]);

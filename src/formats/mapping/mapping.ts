@@ -8,7 +8,7 @@ import type { MappingOptions } from '../read-options.ts';
 import type { TimeUnit } from '../times.ts';
 import { type EventType, functionOf, typeNamed, usualFunction } from '../vocabulary.ts';
 import { type Column, isBlank } from './profile.ts';
-import { asFlags } from './question.ts';
+import { asFlags, type Question } from './question.ts';
 
 export const JEPSEN_FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'index', 'error'] as const;
 
@@ -60,6 +60,8 @@ export class Mapping {
   /** The names that the parser has met, and a partial profile has not. */
   readonly lateNames = new Set<string>();
   readonly assumptions: string[] = [];
+  /** The mapping assumes the literal answers to these. The others matter only if it is not valid. */
+  readonly deferredQuestions: Question[] = [];
   /** The value is the argument, a list of arguments, such a list after the key, or a list of accesses. */
   argumentForm: 'value' | 'list' | 'key-first' | 'accesses' = 'value';
   /** The key consists of all its columns. */
@@ -164,6 +166,7 @@ export class Mapping {
       Object.keys(fields).length + ignoreFields.length + this.words.size + this.results.withTotals.size ===
         0 &&
       !this.has('upper') &&
+      !this.has('transaction') &&
       !this.areProcessesNames &&
       !this.columns.value.some((column) => this.envelopes.has(column)) &&
       this.path('process') === 'process'

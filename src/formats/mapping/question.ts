@@ -17,6 +17,8 @@ export interface Answer {
   readonly isRelaxed?: boolean;
   /** The answer may drop an update, so an anomaly under it proves nothing. */
   readonly isLossy?: boolean;
+  /** The answer is not plausible if one of its runs returns what only another has written. */
+  readonly needsSeparateRuns?: boolean;
   /** The parse that raised the question has assumed this answer, and need not be repeated. */
   readonly isAssumed?: boolean;
 }
@@ -61,6 +63,9 @@ export function withAnswer(given: MappingOptions, { options }: Answer): MappingO
   };
 }
 
+/** Stands for a comma in the name of a column, because a comma separates the items of an option. */
+export const ESCAPED_COMMA = '%2C';
+
 /** The options as they are typed on a command line. */
 export function asFlags(options: MappingOptions): string {
   return Object.entries(options)
@@ -68,7 +73,8 @@ export function asFlags(options: MappingOptions): string {
       const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
       if (value === true) return flag;
       const isPairs = typeof value === 'object' && !Array.isArray(value);
-      return `${flag} ${quoted(String(isPairs ? Object.entries(value).map((pair) => pair.join('=')) : value))}`;
+      const items = isPairs ? Object.entries(value).map((pair) => pair.join('=')) : [value].flat();
+      return `${flag} ${quoted(items.map((item) => String(item).replaceAll(',', ESCAPED_COMMA)).join())}`;
     })
     .join(' ');
 }

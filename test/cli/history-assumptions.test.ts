@@ -1,0 +1,477 @@
+/** What a check assumes about a file is tested against the file's values, whatever its columns are called. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { wordsOf } from '../../src/core/escaping/shell-word.ts';
+import { InProcessUser } from './in-process.ts';
+
+const csv = (...rows: string[]) => `${rows.join('\n')}\n`;
+const jsonLines = (records) => csv(...records.map((each) => JSON.stringify(each)));
+const inTurn = (...records) =>
+  jsonLines(
+    records.map((each, i) => ({ client: i % 2, key: 'k', start: 20 * i, end: 20 * i + 10, ...each })),
+  );
+
+async function check(history: string, options = '') {
+  const user = new InProcessUser({ history });
+  const run = async (words: string[]) =>
+    JSON.parse((await user.runHere([...words, '--no-report', '--json'])).stdout);
+  const result = await run(['check', 'history', ...wordsOf(options)]);
+  // Every command that is offered must give the verdict that is promised for it.
+  for (const { valid, command } of result.alternatives ?? [])
+    expect((await run(wordsOf(command).slice(3))).valid, command).toBe(valid);
+  return result;
+}
+
+async function verdict(history: string, options = '') {
+  const { valid, error } = await check(history, options);
+  return error?.message ?? valid;
+}
+
+/** The verdict is unknown, and these options are offered for this verdict. */
+async function expectChoice(history: string, options: string, valid: boolean) {
+  const result = await check(history);
+  expect(result.valid, JSON.stringify(result.error ?? result.reasons)).toBe('unknown');
+  expect(result.alternatives).toContainEqual({ valid, command: expect.stringContaining(options) });
+}
+
+describe('times', () => {
+  const staleRead = (...times: string[]) =>
+    csv(
+      'worker,cmd,val,began,over',
+      ...['a,write,1', 'b,write,2', 'c,read,1'].map((row, i) => `${row},${times[i]}`),
+    );
+  const named = (text: string) => text.replace('began,over', 'start,end');
+
+  it('that order nothing prove nothing', async () => {
+    const rounded = named(staleRead('1.8E+9,1.8E+9', '1.8E+9,1.8E+9', '1.8E+9,1.8E+9'));
+    await expectChoice(rounded, '--sequential yes', false);
+    await expectChoice(rounded.replace('read,1', 'read,2'), '--sequential yes', true);
+    expect(await verdict(rounded.replace('read,1', 'read,3'), '-o anyInit=false')).toBe(false);
+  });
+
+  it('that are rounded to two values prove nothing', async () => {
+    const rows = Array.from({ length: 30 }, (_, i) => `${i % 3},write,${i},${i < 9 ? '5,5' : '6,6'}`);
+    await expectChoice(csv('client,op,value,start,end', ...rows, '0,read,28,6,6'), '--sequential yes', false);
+  });
+
+  it('do not hide the order of the rows if they are one equal timestamp', async () => {
+    const text = csv('client,op,value,ts', '0,write,1,7', '1,write,2,7', '2,read,1,7');
+    expect(await verdict(text, '--sequential yes')).toBe(false);
+  });
+
+  it.each([
+    [['9:15:00.5,9:15:01', '9:15:02,9:15:03', '9:15:04,9:15:05'], false],
+    [['9:15:00.5,9:15:01', '9:15:02,9:15:06', '9:15:04,9:15:05'], true],
+    [['23:59:58,23:59:59', '23:59:59.5,00:00:01', '00:00:02,00:00:03'], false],
+    [['00:00:02,00:00:03', '23:59:58,23:59:59', '00:00:04,00:00:05'], true],
+    [['08:00:00,08:00:01', '14:00:00,14:00:01', '21:00:00,21:00:01'], false],
+  ])('of a clock are read: %j', async (times, valid) => {
+    expect(await verdict(staleRead(...times))).toBe(valid);
+    expect(await verdict(named(staleRead(...times)))).toBe(valid);
+  });
+
+  it('of a clock pass midnight late in a file of events', async () => {
+    const events = Array.from({ length: 1200 }, (_, i) => ({
+      type: i % 2 ? 'ok' : 'invoke',
+      process: 0,
+      f: i < 1198 ? 'write' : 'read',
+      value: i < 1198 ? i >> 1 : i % 2 ? 598 : null,
+      time: new Date(86_400_000 - 1100 + i).toISOString().slice(11, 23),
+    }));
+    expect(await verdict(jsonLines(events))).toBe(true);
+  });
+
+  it('are rejected if their day or their notation is unknown', async () => {
+    const spread = staleRead('01:00:00,01:00:01', '14:00:00,14:00:01', '14:00:02,14:00:03');
+    expect(await verdict(named(spread))).toContain('on which day');
+    const local = staleRead(...[1, 3, 5].map((s) => `Mar 5 10:00:0${s},Mar 5 10:00:0${s + 1}`));
+    expect(await verdict(local)).toMatch(
+      /"began", "over" may hold the times.*"Mar 5 10:00:01" cannot be read/,
+    );
+  });
+});
+
+describe('a client that overlaps its calls', () => {
+  const pipelined = (origin: number) =>
+    csv(
+      'thread,op,value,out,in',
+      ...[
+        ['write,4', 100, 800],
+        ['read,', 120, 300],
+        ['read,4', 900, 950],
+      ].map(([call, from, to]) => `0,${call},${origin + Number(from)},${origin + Number(to)}`),
+    );
+
+  it('has its times read, or asked about if they may be other numbers', async () => {
+    expect(await verdict(pipelined(1.8e12))).toBe(true);
+    await expectChoice(pipelined(0), '--fields start=out,end=in', true);
+  });
+
+  it('has its durations asked about', async () => {
+    const rows = ['0,write,4,1800000000100,700', '0,read,,1800000000120,30', '0,read,4,1800000000900,50'];
+    await expectChoice(csv('client,op,value,ts,took_ms', ...rows), 'duration=took_ms', true);
+  });
+
+  it('does not order its calls that touch', async () => {
+    const history = (end: number) =>
+      csv('client,op,value,start,end', `0,write,1,0,${end}`, '0,read,1,3,5', '0,write,2,6,8', '0,read,1,8,9');
+    expect(await verdict(history(4))).toBe(true);
+    expect(await verdict(history(2))).toBe(false);
+  });
+});
+
+describe('one record for each statement', () => {
+  const header = 'session,op,key,value,start,end,unit';
+  const skew = [
+    'a,put,p,1,0,1,u0',
+    'a,put,q,2,2,3,u0',
+    'a,get,p,1,10,11,u1',
+    'b,get,q,2,12,13,u2',
+    'a,put,q,3,14,15,u1',
+    'b,put,p,4,16,17,u2',
+  ];
+
+  it('may be transactions if an id groups them', async () => {
+    await expectChoice(csv(header, ...skew), '--fields transaction=unit', false);
+    const options = '--fields transaction=unit --consistency-models snapshot-isolation';
+    expect(await verdict(csv(header, ...skew), options)).toBe(true);
+  });
+
+  it('may be transactions that each client counts for itself', async () => {
+    const rows = [
+      'a,put,p,1,0,1,1',
+      'a,get,p,1,10,11,2',
+      'b,get,p,1,12,13,1',
+      'a,put,p,3,14,15,2',
+      'b,put,p,4,16,17,1',
+    ];
+    await expectChoice(csv(header, ...rows), '--fields transaction=unit', false);
+  });
+
+  const script = (...steps: string[]) =>
+    csv('session,op,key,value,start,end', ...steps.map((step, i) => `${step},${2 * i},${2 * i + 1}`));
+  const lostUpdate = (last: string) =>
+    script(
+      'a,put,p,1',
+      'a,BEGIN,,',
+      'b,BEGIN,,',
+      'a,get,p,1',
+      'b,get,p,1',
+      'a,put,p,2',
+      'a,COMMIT,,',
+      'b,put,p,3',
+      last,
+    );
+
+  it('are transactions if records commit them', async () => {
+    expect(await verdict(lostUpdate('b,COMMIT,,'))).toBe(false);
+    expect(await verdict(lostUpdate('b,ROLLBACK,,'))).toBe(true);
+    expect(await verdict(lostUpdate('c,get,p,2'))).toBe(true);
+  });
+
+  it('show a read of an aborted write', async () => {
+    const { anomalies } = await check(script('a,put,p,1', 'b,get,p,1', 'b,commit,,', 'a,abort,,'));
+    expect(anomalies.map(({ type }) => type)).toContain('G1a');
+  });
+
+  it('are grouped as events too', async () => {
+    const events = skew.flatMap((row) => {
+      const [process, f, key, value, , , unit] = row.split(',');
+      return ['invoke', 'ok'].map((type) => ({
+        type,
+        process,
+        f,
+        key,
+        unit,
+        value: f === 'get' && type === 'invoke' ? null : value,
+      }));
+    });
+    await expectChoice(jsonLines(events), '--fields transaction=unit', false);
+  });
+});
+
+describe('several runs in one file', () => {
+  const trials = (last: string) =>
+    csv(
+      'key,client,op,value,start,end,trial',
+      ...['0,write,1', '1,read,1', '0,write,2', '1,read,', '0,write,1', `1,read,${last}`].map((row, i) => {
+        const start = 10 * i;
+        return `k,${row},${start},${start + 5},${i < 3 ? 'red' : 'blue'}`;
+      }),
+    );
+
+  it('may each start empty', async () => {
+    await expectChoice(trials('1'), '--fields run=trial', true);
+    expect(await verdict(trials(''), '--fields run=trial')).toBe(false);
+  });
+
+  it('show the defect of a run, and not its empty start', async () => {
+    const { valid, notes, reasons } = await check(trials(''));
+    expect(valid).toBe(false);
+    expect(notes.join()).toContain('those of run blue');
+    expect(reasons[0]).toContain('write of 1 had completed');
+  });
+
+  it('do not excuse each other if their clocks restart', async () => {
+    const rows = [
+      '0,write,1,0,5,A',
+      '0,write,2,10,15,A',
+      '1,read,1,20,25,A',
+      '0,write,1,12,18,B',
+      '1,read,1,19,22,B',
+    ];
+    await expectChoice(csv('client,op,value,start,end,trial', ...rows), '--fields run=trial', false);
+  });
+
+  it('are read as events whose times restart', async () => {
+    const run = (trial: number, value: number) =>
+      [
+        ['invoke', 'write', value],
+        ['ok', 'write', value],
+        ['invoke', 'read', null],
+        ['ok', 'read', value],
+      ].map(([type, f, value], time) => ({ type, process: 0, f, value, time, trial }));
+    expect(await verdict(jsonLines([...run(1, 5), ...run(2, 6)]))).toBe(true);
+  });
+
+  it('are no runs if one reads what another wrote', async () => {
+    expect(await verdict(trials('2'))).toBe(false);
+  });
+
+  it('are not exported as one history', async () => {
+    const user = new InProcessUser({ history: trials('1') });
+    expect((await user.run('export history --fields run=trial')).stderr).toContain('has 2 runs');
+  });
+});
+
+describe('a result in a column with an unknown name', () => {
+  const write = (value, more?) => ({ op: 'put', value, ...more });
+  const read = (value, more?) => ({ op: 'get', value, ...more });
+  const cas = (from, to, more) => ({ op: 'cas', from, to, status: 'ok', ...more });
+
+  it.each([
+    ['outcome', (did: boolean) => did],
+    ['outcome', (did: boolean) => Number(did)],
+    ['error', (did: boolean) => !did],
+  ])('may be the %s of a cas', async (field, flag) => {
+    const ok = { status: 'ok' };
+    const text = inTurn(
+      write(5, ok),
+      cas(9, 6, { z: flag(false) }),
+      read(5, ok),
+      cas(5, 7, { z: flag(true) }),
+    );
+    await expectChoice(text, `--fields ${field}=z`, true);
+  });
+
+  it('is the outcome of a cas if many reads show that', async () => {
+    const rounds = Array.from({ length: 13 }, (_, i) => [
+      cas(i, i + 1, { z: true }),
+      cas(i, 100 + i, { z: false }),
+      read(i + 1, { status: 'ok' }),
+    ]).flat();
+    expect(await verdict(inTurn(write(0, { status: 'ok' }), ...rounds))).toBe(true);
+    expect(await verdict(inTurn(write(0, { status: 'ok' }), ...rounds, read(112, { status: 'ok' })))).toBe(
+      false,
+    );
+  });
+
+  it('may be an error that only reads have', async () => {
+    const failed = (error: string) => read(undefined, { error });
+    await expectChoice(
+      inTurn(write('a'), read('a'), failed('nothing stored')),
+      'nothingstored=absent',
+      false,
+    );
+    const quoting = ['p', 'q', 'r', 's', 'k'].map((key) => ({ ...failed(`cannot see ${key}`), key }));
+    await expectChoice(inTurn(write('a'), read('a'), ...quoting), 'readerror=absent', false);
+    for (const error of ['read timed out', 'HTTP 503', 'connect ECONNREFUSED'])
+      expect(await verdict(inTurn(write('a'), read('a'), failed(error)))).toBe(true);
+    expect(await verdict(inTurn(write('a'), read('a'), failed('busy'), write('b', { error: 'busy' })))).toBe(
+      true,
+    );
+    expect(await verdict(inTurn(read(null), write('a'), read('a'), failed('busy')))).toBe(true);
+  });
+
+  it.each([
+    [{ result: 0 }, { result: 1 }],
+    [{ n: 0 }, { n: 1 }],
+    [{ had: false }, { had: true }],
+  ])('may say that a delete found nothing: %j', async (none, one) => {
+    const history = (count) => inTurn(write('a'), read('a'), { op: 'del', ...count }, read(null));
+    await expectChoice(history(none), 'model=register', false);
+    expect(await verdict(history(one))).toBe(true);
+  });
+
+  it('is no count if a put returns 0 too', async () => {
+    expect(await verdict(inTurn(write('a', { result: 0 }), read('a'), { op: 'del', result: 0 }))).toBe(true);
+  });
+
+  it.each([0, '000', -1])('is no response if it is %j among HTTP statuses', async (none) => {
+    const history = (name: string, last: string) =>
+      inTurn(write('a', { [name]: 204 }), write('b', { [name]: none }), read(last, { [name]: 200 }));
+    for (const name of ['status', 'code'])
+      for (const last of ['a', 'b']) expect(await verdict(history(name, last))).toBe(true);
+    await expectChoice(history('said', 'a'), '--fields outcome=said', true);
+  });
+
+  it('is success if it is 0 among the codes of errors', async () => {
+    const text = inTurn(
+      write('a', { code: 0 }),
+      write('b', { code: 0 }),
+      write('c', { code: 503 }),
+      read('a', { code: 0 }),
+    );
+    expect(await verdict(text)).toBe(false);
+  });
+});
+
+describe('advice', () => {
+  it.each(['did it work?', "it's $(fine)", '`x`', 'good, or not', 'long '.repeat(12).trim()])(
+    'quotes the column %s',
+    async (name) => {
+      const flagged = (op, value, flag) => ({ op, value, [name]: flag });
+      const text = inTurn(flagged('put', 1, true), flagged('put', 2, false), flagged('get', 1, true));
+      await expectChoice(text, '--ignore-fields', false);
+    },
+  );
+
+  it('starts with the meaning of an unknown status that raises no false alarm', async () => {
+    const text = inTurn({ op: 'put', value: 1, status: 'ok' }, { op: 'put', value: 2, status: 'huh' });
+    expect(await verdict(text)).toContain('pass --outcomes huh=info');
+  });
+
+  it('is not needed for kinds of event in a column with the name of a function', async () => {
+    const rows = ['0,write,in,1', '0,write,out,1', '1,read,in,', '1,read,out,1', '1,read,in,', '1,read,out,'];
+    expect(await verdict(csv('client,what,command,value', ...rows))).toBe(false);
+  });
+
+  it('is not needed for a first transaction without a client and a start', async () => {
+    const history = (seen: number) =>
+      jsonLines([
+        { steps: [['w', 'k', 1]] },
+        {
+          client: 3,
+          start: 0,
+          end: 1,
+          steps: [
+            ['r', 'k', 1],
+            ['w', 'k', 2],
+          ],
+        },
+        { client: 4, start: 2, end: 3, steps: [['r', 'k', seen]] },
+      ]);
+    expect(await verdict(history(2))).toBe(true);
+    expect(await verdict(history(1))).toBe(false);
+  });
+
+  it('names the option with which Knossos reads nil', async () => {
+    const edn = [
+      'invoke :f :write :value 1',
+      'ok :f :write :value 1',
+      'invoke :f :read :value nil',
+      'ok :f :read :value nil',
+      'invoke :f :read :value nil',
+      'ok :f :read :value 1',
+    ];
+    const text = csv(...edn.map((each) => `{:process 0 :type :${each}}`));
+    expect((await check(text)).notes.join()).toContain('-o nilReads=unknown');
+    expect(await verdict(text, '-o nilReads=unknown')).toBe(true);
+  });
+});
+
+it('shows the witness of the reading that explains most of the history', async () => {
+  const at = (doc, op, value) => ({ key: undefined, doc, op, value });
+  const start = [
+    at('p', 'put', 1),
+    at('q', 'put', 2),
+    at('p', 'get', 1),
+    at('p', 'put', 3),
+    at('q', 'put', 4),
+  ];
+  const { valid, anomalies } = await check(inTurn(...start, at('p', 'get', 1), at('q', 'get', 2)));
+  expect(valid).toBe(false);
+  expect(anomalies.map(({ message }) => message.slice(0, 6))).toEqual(['key p:', 'key q:']);
+});
+
+describe('a file with unrelated columns', () => {
+  type Random = (bound: number) => number;
+  const UNRELATED: Record<string, (call, row: number, random: Random) => unknown> = {
+    request_id: (_, row) => `r-${7919 * (row + 1)}`,
+    row: (_, row) => row,
+    host: ({ client }) => `host${client}`,
+    server: (_, __, random) => `n${random(3)}`,
+    latency: ({ start, end }) => end - start,
+    bytes: (_, __, random) => 40 + random(900),
+    size: ({ value }) => String(value ?? '').length,
+    region: ({ client }) => ['east', 'west'][client % 2],
+    batch: (_, row) => Math.floor(row / 8),
+    half: (_, row) => (row < 20 ? 'first' : 'second'),
+    logged: ({ end }) => new Date(end + 3).toISOString(),
+    wall: ({ end }) => new Date(end).toISOString().slice(11, 19),
+    version: () => 3,
+    debug: () => false,
+    cached: (_, __, random) => random(2) === 0,
+    attempt: (_, __, random) => Number(random(5) === 0),
+  };
+
+  /** Each call takes effect at an instant inside its interval. The defect is a read of the first value at the end. */
+  function simulated(random: Random, hasDefect: boolean) {
+    const state = new Map<string, string>();
+    const calls = Array.from({ length: 40 }, (_, i) => {
+      const [key, at] = [`k${i < 2 ? 0 : random(2)}`, 1.8e12 + 100 * i];
+      const op = i < 2 ? 'put' : ['put', 'put', 'get', 'get', 'get', 'delete'][random(6)];
+      if (op === 'put') state.set(key, `v${i}`);
+      if (op === 'delete') state.delete(key);
+      return {
+        client: i % 3,
+        op,
+        key,
+        value: state.get(key) ?? null,
+        start: at - random(140),
+        end: at + 1 + random(140),
+      };
+    });
+    const late = { ...calls[0]!, op: 'get', start: 1.8e12 + 5000, end: 1.8e12 + 5010 };
+    return hasDefect ? [...calls, late] : calls;
+  }
+
+  const LAYOUTS: Record<string, (calls) => object[]> = {
+    calls: (calls) => calls,
+    statuses: (calls) => calls.map((call) => ({ ...call, status: 'ok' })),
+    byClient: (calls) => calls.toSorted((a, b) => a.client - b.client),
+    events: (calls) =>
+      calls
+        .flatMap(({ start, end, ...call }) => [
+          { ...call, type: 'invoke', time: start, value: call.op === 'get' ? null : call.value },
+          { ...call, type: 'ok', time: end },
+        ])
+        .sort((a, b) => a.time - b.time),
+  };
+
+  it('keeps its verdict, under any names', async () => {
+    const file = fc.record({
+      numbers: fc.infiniteStream(fc.noBias(fc.nat())),
+      hasDefect: fc.boolean(),
+      layout: fc.constantFrom(...Object.keys(LAYOUTS)),
+      kinds: fc.subarray(Object.keys(UNRELATED), { minLength: 1 }),
+      names: fc.shuffledSubarray([...Object.keys(UNRELATED), 'txn', 'run', 'removed'], { minLength: 16 }),
+      isRenamed: fc.boolean(),
+    });
+    const keepsVerdict = fc.asyncProperty(
+      file,
+      async ({ numbers, hasDefect, layout, kinds, names, isRenamed }) => {
+        const random = (bound: number) => numbers.next().value % bound;
+        const calls = simulated(random, hasDefect).map((call, row) => ({
+          ...call,
+          ...Object.fromEntries(
+            kinds.map((kind, i) => [isRenamed ? names[i] : kind, UNRELATED[kind]!(call, row, random)]),
+          ),
+        }));
+        const { valid, reasons, error } = await check(jsonLines(LAYOUTS[layout]!(calls)));
+        expect(valid, error?.message ?? reasons[0]).toBe(!hasDefect);
+      },
+    );
+    await fc.assert(keepsVerdict, { seed: 1, numRuns: 60, endOnFailure: true });
+  });
+});
