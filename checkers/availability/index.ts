@@ -103,7 +103,7 @@ function check(history: History, context: CheckContext, limits: Limits): CheckRe
   return result.excuse === undefined ? result : withSlowStart(result);
 }
 
-/** A rate limit is the load's own excess. It proves no outage, and it may keep a run from proving anything. */
+/** A rate limit is the load's own excess. It proves no outage, but it may leave the verdict open. */
 function withRateLimit(finding: Finding, history: History): Finding {
   const limiting = rateLimiting(history);
   if (limiting === undefined || finding.valid === false) return finding;

@@ -1,4 +1,4 @@
-/** Honours the pause that a server asks for with the status 429. All clients of the server share the pause. */
+/** Honours the pause that a server asks for with the status 429. All its clients share the pause. */
 import type { Response } from './protocol.ts';
 import { nowMs } from './timers.ts';
 

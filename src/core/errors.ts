@@ -141,7 +141,7 @@ export function responseKind(type: OpType, code: string | undefined): ResponseKi
   return (code === undefined ? undefined : OPERATION_ERRORS[code]?.response) ?? 'none';
 }
 
-/** Whether the client sent nothing or exceeded a rate limit, so the operation counts neither for nor against a system. */
+/** Whether the client sent nothing or exceeded a rate limit, so the operation says nothing about a system. */
 export function isUnsent(code: string | undefined): boolean {
   return isDefinite(code) && responseKind('fail', code) === 'abandoned';
 }

@@ -1,4 +1,4 @@
-/** Statuses that prove less than they seem to, in whole runs against `test/fixtures/described/statuses.mjs`. */
+/** Statuses that prove little, in whole runs against `test/fixtures/described/statuses.mjs`. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';

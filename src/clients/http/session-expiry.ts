@@ -2,9 +2,9 @@
  * Notices that a server has stopped accepting the clients' session, if it says so with an unusual status.
  *
  * Example: `setUp` saves a token, and 30 s later every write gets 400 or 419. The server works, so that is no
- * outage. A 400 may also be about one record, such as a deleted one. So the session is suspected only while some
- * function has been refused for several records, without a success in between. The liveness model takes such
- * refusals for a lockout only if they last until the end of the run.
+ * outage. A 400 may also be about one record, such as a deleted one. So the session is suspected only while
+ * some function has been refused for several records, without a success in between. The liveness model takes
+ * such refusals for a lockout only if they last until the end of the run.
  */
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { Attempt } from '../link.ts';

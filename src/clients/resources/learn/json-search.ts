@@ -12,8 +12,8 @@ export interface Leaf {
 const DEPTH_MAX = 12;
 
 /**
- * The scalars and nulls that a description's path can name, the shallowest first. A name with dots can be read
- * from a response, but not written to a record.
+ * The scalars and nulls that a description's path can name, the shallowest first. A name with dots can be
+ * read from a response, but not written to a record.
  */
 export function leavesIn(data: unknown, { allowsDots = false }: { allowsDots?: boolean } = {}): Leaf[] {
   const namePattern = allowsDots ? /^[^.[\]{}*]+(\.[^.[\]{}*]+)*$/ : /^[^.[\]{}*]+$/;
