@@ -63,3 +63,53 @@ it('submits no id twice without repeats', () => {
   expect(new Set(submitted).size).toBe(submitted.length);
   expect(checkHistory(effects, history).results['exactly-once']!.valid).toBe(true);
 });
+
+/** The ids that the system has received, in order, and the history. */
+function runWith(respond: (op: Invocation) => Completion, opCount: number) {
+  const ids: number[] = [];
+  const observed = (op: Invocation): Completion => {
+    if (op.f === 'submit') ids.push(op.value as number);
+    return respond(op);
+  };
+  return { ids, history: runAgainst(effects, observed, { ...OPTIONS, opCount }) };
+}
+
+it('finds the loss of any one acknowledged job, although ids are sent again', () => {
+  const { history, ids } = runWith(ledger(), 60);
+  const firstOutcomes = [...history].filter(({ f, type }) => f === 'submit' && /^(ok|info)$/.test(type));
+  const jobs = [...new Set(ids)].filter(
+    (id) => id < 10_000 && firstOutcomes.find(({ value }) => value === id)!.type === 'ok',
+  );
+  expect(jobs.length).toBeGreaterThan(40);
+  expect(ids.length).toBeGreaterThan(new Set(ids).size);
+  for (const lost of jobs) {
+    const correct = ledger();
+    let hasLost = false;
+    const lossy = (op: Invocation): Completion => {
+      if (op.f !== 'submit' || op.value !== lost || hasLost) return correct(op);
+      hasLost = true;
+      return { type: 'ok', value: lost };
+    };
+    const { anomalies } = checkHistory(effects, runWith(lossy, 60).history).results['exactly-once']!;
+    expect(
+      anomalies.map(({ type }) => type),
+      `job ${lost}`,
+    ).toEqual(['lost-effect']);
+  }
+});
+
+it('retries jobs without an acknowledgment, and other ids after one and during an attempt', () => {
+  const latest = new Map<unknown, string>();
+  const retries = new Set<string>();
+  for (const { f, type, value } of runWith(ledger(), 2000).history) {
+    if (f !== 'submit') continue;
+    if (type === 'invoke' && latest.has(value))
+      retries.add(`${(value as number) < 10_000 ? 'job' : 'other'} after ${latest.get(value)}`);
+    latest.set(value, type);
+  }
+  expect([...retries].filter((each) => each.startsWith('job')).sort()).toEqual([
+    'job after fail',
+    'job after info',
+  ]);
+  expect([...retries]).toEqual(expect.arrayContaining(['other after ok', 'other after invoke']));
+});
