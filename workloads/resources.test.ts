@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planOf } from '../src/core/plan.ts';
+import { clients, limit, play, stagger } from '../src/index.ts';
 import resources from './resources.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
@@ -123,5 +124,41 @@ describe.each([[[]], [['lagging-lists']]])('a list beyond its known limit, under
     const { valid, results, invoked } = runWithList((records) => records);
     expect([valid, results.resources.warnings]).toEqual([true, undefined]);
     expect(invoked('list').at(-1).value.isFinal).toBe(true);
+  });
+});
+
+describe('a burst', () => {
+  /** The writes of a burst against a correct table, by record, with the operations in flight at each. */
+  function burstWrites(latencyNs, shapes) {
+    const options = { ...OPTIONS, concurrency: 64, burstOpCount: 300, resources: shapes };
+    const respond = table();
+    const load = clients(stagger(500_000, limit(300, resources.generator(options))));
+    const history = play(load, { concurrency: 64, seed: 1, end: (op) => ({ ...respond(op), latencyNs }) });
+    const writes = new Map();
+    let inFlight = 0;
+    for (const { type, f, key, value } of history) {
+      inFlight += type === 'invoke' ? 1 : -1;
+      if (type === 'invoke' && (f === 'update' || f === 'delete'))
+        writes.set(key, [...(writes.get(key) ?? []), { f, value, inFlight }]);
+    }
+    return [...writes.values()];
+  }
+
+  it.each([1e6, 100e6, 2e9])('sends pairs of conflicting writes to an idle server that takes %i ns', (ns) => {
+    const shapes = [NOTES, { ...NOTES, name: '/tasks', hasConditionalUpdate: true }];
+    const duels = burstWrites(ns, shapes)
+      .filter((each) => each.length === 2 && each[1].inFlight >= 2 && each[1].inFlight <= 3)
+      .map((each) =>
+        [each[0].value.resource, ...each.map(({ f, value }) => (value.isConditional ? 'if' : f)).sort()].join(
+          ' ',
+        ),
+      );
+    expect([...new Set(duels)].sort()).toEqual([
+      '/notes delete update',
+      '/notes update update',
+      '/tasks delete update',
+      '/tasks if if',
+      '/tasks update update',
+    ]);
   });
 });

@@ -172,8 +172,8 @@ const resourcesWorkload: Workload = {
       doc: 'Returns the id and the fields of each record that the run has created and not deleted.',
     },
   ],
-  generator: (options) =>
-    recordLoad(options.resources ?? [PLAIN_RESOURCE], options.keyCount || ACTIVE_RECORDS),
+  generator: ({ resources: shapes = [PLAIN_RESOURCE], keyCount, burstOpCount = Infinity }) =>
+    recordLoad(shapes, keyCount || ACTIVE_RECORDS, burstOpCount / 2),
   finalGenerator,
   isFair,
   simplifiers: [firstKeys, renumbered(valuesOf('create', 'update'))],

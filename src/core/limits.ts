@@ -26,6 +26,9 @@ export const SCENARIO_RANGES = {
 /** Of the optional `startTimeoutS` of a scenario. */
 export const START_TIMEOUT_RANGE: Range = numbers(0.001, 86_400);
 
+/** Of the optional `opLimit` of a scenario. */
+export const OP_LIMIT_RANGE: Range = integers(1, 1_000_000_000);
+
 export const WRITES_PER_KEY_MAX = 1_000_000_000;
 
 /** Of `--backlog`. The final drain of the `queue` workload must be able to empty the queue. */

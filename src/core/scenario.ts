@@ -86,6 +86,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly recoveryRate?: number;
   /** Seconds of load with faults; recovery and final reads come after. */
   readonly timeLimitS: number;
+  /** Only without faults: the load ends after this many operations, if that is before the time limit. */
+  readonly opLimit?: number;
   /** Seconds after the last heal within which the system must respond again. */
   readonly recoveryS: number;
   /** The periods that the run goes through before it is extended to `recoveryS` and `recoveryRate`. */

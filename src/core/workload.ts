@@ -45,6 +45,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly resources?: readonly ResourceShape[];
   /** Seconds of load with faults. */
   readonly timeLimitS?: number;
+  /** Set if the run is the burst of a soak, which looks for races: the number of its operations. */
+  readonly burstOpCount?: number;
   /** Set if the run has no nemesis. */
   readonly isFaultFree?: true;
   /** The liveness bound in seconds. Defaults to that of the checker. */

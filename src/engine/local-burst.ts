@@ -12,7 +12,7 @@ import { reproduceCommand } from '../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../run/resolve.ts';
 import type { SeedResult } from '../views/seed.ts';
 
-/** A real system serves far fewer requests than a burst offers, so it needs longer than a simulated one. */
+/** A race on memory alone is rare, so this burst has as many operations as the system serves in this time. */
 const TIME_LIMIT_S = 2;
 
 /**
@@ -36,7 +36,8 @@ export async function localBurstCommand(
   const { workload, nodes } = threaded[0]!;
   const loadDelayS = threaded.reduce((longestS, each) => Math.max(longestS, each.loadDelayS ?? 0), 0);
   const { plugin: deployment } = await catalog.find('deployment', 'local');
-  const load = { ...BURST, timeLimitS: TIME_LIMIT_S, ...(loadDelayS > 0 && { loadDelayS }) };
+  const { rate, concurrency } = BURST;
+  const load = { rate, concurrency, timeLimitS: TIME_LIMIT_S, ...(loadDelayS > 0 && { loadDelayS }) };
   try {
     checkDeployment({ target: (await catalog.target(target)).plugin, deployment, workload });
     const input = { target, bug, settings, workload, nodes, ...load, on: deployment.name, seed: 0 };

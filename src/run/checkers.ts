@@ -1,6 +1,7 @@
 /** The checkers of a scenario: its workload's and those of `--also-check`, with their options applied. */
 
 import type { Catalog } from '../catalog.ts';
+import { isBurst } from '../core/burst.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -31,6 +32,7 @@ export function workloadOptionsOf(scenario: Scenario): WorkloadOptions {
     ...(scenario.smallCounters === true && { smallCounters: true }),
     ...(scenario.resources && { resources: resourceShapes(scenario.resources as LearnedResources) }),
     timeLimitS: scenario.timeLimitS,
+    ...(scenario.opLimit !== undefined && isBurst(scenario) && { burstOpCount: scenario.opLimit }),
     ...(scenario.nemeses.length === 0 && { isFaultFree: true }),
     recoveryS: scenario.recoveryS,
     ...(consistencyModels.length === 0 ? {} : { consistencyModels }),

@@ -49,3 +49,21 @@ it.each([
   );
   expect(unproven.needsMakeUp(kill)).toBe(expected);
 });
+
+it.each([
+  [1, 7],
+  [400, 3],
+])('with a limit of 7 operations that take %i ns each, invokes %i in 1000 ns', (latencyNs, count) => {
+  const phase = mainPhase({
+    load: repeat({ f: 'read' }),
+    loadNs: 1000,
+    opLimit: 7,
+    faults: null,
+    recoveryNs: 0,
+    waitsForHeals: false,
+    required: [],
+    makeUpFault: () => null,
+  });
+  const history = play(phase, { concurrency: 1, end: () => ({ type: 'ok', latencyNs }) });
+  expect([...history].filter(({ type }) => type === 'invoke')).toHaveLength(count);
+});

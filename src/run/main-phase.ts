@@ -30,6 +30,8 @@ export interface MainPhaseOptions {
   readonly load: GeneratorLike;
   /** Duration of the regular load from its first operation, including the recovery period. */
   readonly loadNs: number;
+  /** The regular load ends earlier if it has invoked this many operations. An extension resumes it. */
+  readonly opLimit?: number | undefined;
   /** The regular faults and their healing, already routed to the nemesis thread. */
   readonly faults: GeneratorLike;
   readonly recoveryNs: number;
@@ -50,6 +52,8 @@ interface State {
   readonly load: Combinator | null;
   /** Infinity until the first client operation. */
   readonly loadEndNs: number;
+  /** The client operations so far. */
+  readonly opCount: number;
   readonly faults: Combinator | null;
   readonly unproven: UnprovenNemeses;
   /** The remaining make-up attempts, in round-robin order. */
@@ -104,7 +108,7 @@ export class MainPhase extends Combinator {
     const hasRecovered = state.hasRecovered || op.type === 'ok';
     if (faults !== state.faults || hasRecovered !== state.hasRecovered)
       return this.#with({ load, faults, hasRecovered });
-    return load === state.load ? this : this.#withLoad(load, state.loadEndNs);
+    return load === state.load ? this : this.#withLoad(load, state.loadEndNs, state.opCount);
   }
 
   /** Continues a phase that has ended, with load for the rest of a longer period and until `endNsMin`. */
@@ -113,7 +117,7 @@ export class MainPhase extends Combinator {
     const addedNs = recoveryNs - this.#options.recoveryNs;
     const endNs = Math.max(loadEndNs + addedNs, healedNs + recoveryNs, endNsMin);
     return new MainPhase(
-      { ...this.#options, recoveryNs, short: undefined },
+      { ...this.#options, recoveryNs, short: undefined, opLimit: undefined },
       { ...this.#state, stage: 'regular', faults: null, loadEndNs: endNs },
     );
   }
@@ -154,7 +158,8 @@ export class MainPhase extends Combinator {
   #afterLoad([op, load]: Step): Step {
     const { loadEndNs } = this.#state;
     const endNs = loadEndNs === Infinity ? op.timeNs + this.#options.loadNs : loadEndNs;
-    return [op, this.#withLoad(load, endNs)];
+    const opCount = this.#state.opCount + (op.type === 'invoke' ? 1 : 0);
+    return [op, this.#withLoad(load, opCount === this.#options.opLimit ? op.timeNs : endNs, opCount)];
   }
 
   /** The current stage has no operation left: continues with a make-up fault or the last recovery period. */
@@ -200,9 +205,9 @@ export class MainPhase extends Combinator {
   }
 
   /** Field by field: this runs twice per operation, and a spread is slow. */
-  #withLoad(load: Combinator | null, loadEndNs: number): MainPhase {
+  #withLoad(load: Combinator | null, loadEndNs: number, opCount: number): MainPhase {
     const { stage, faults, unproven, attempts, healedNs, hasRecovered } = this.#state;
-    const state = { stage, load, loadEndNs, faults, unproven, attempts, healedNs, hasRecovered };
+    const state = { stage, load, loadEndNs, opCount, faults, unproven, attempts, healedNs, hasRecovered };
     return new MainPhase(this.#options, state);
   }
 }
@@ -222,6 +227,7 @@ export function mainPhase(options: MainPhaseOptions): MainPhase {
     stage: 'regular',
     load: lift(clients(options.load)),
     loadEndNs: Infinity,
+    opCount: 0,
     faults: lift(options.faults),
     unproven: UnprovenNemeses.of(options.required, options.faultMsMin),
     attempts: Array.from({ length: MAKE_UP_ATTEMPTS_MAX }, () => options.required).flat(),

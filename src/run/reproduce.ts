@@ -36,6 +36,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('rate', scenario.rate);
   if (scenario.fitsRate === true) words.push('--fit-rate');
   option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
+  option('op-limit', scenario.opLimit ?? '');
   option('recovery', scenario.recoveryS, defaultRecoveryS(scenario.recoverWithinS));
   option('recover-within', scenario.recoverWithinS ?? '');
   option('recovery-rate', scenario.recoveryRate ?? '');

@@ -8,6 +8,7 @@ import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
 import {
   BACKLOG_MAX,
+  OP_LIMIT_RANGE,
   SCENARIO_RANGES as RANGES,
   type Range,
   RECOVERY_BOUND_RANGE,
@@ -192,6 +193,9 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     settings: input.settings,
     timeLimitS,
   });
+  // The recovery from faults needs load until its end.
+  if (input.opLimit !== undefined && faults.nemeses.length > 0)
+    throw new BadInputError('bad-option', '--op-limit works only in a run without faults (--nemesis none)');
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
   const isSimulated = deployment.deterministic === true;
   const earlier = input.earlierRecoveries ?? [];
@@ -264,6 +268,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(fitsRate && { fitsRate }),
     ...(recoveryRate !== undefined && { recoveryRate: checked('recovery-rate', recoveryRate, RANGES.rate) }),
     timeLimitS,
+    ...(input.opLimit !== undefined && { opLimit: checked('op-limit', input.opLimit, OP_LIMIT_RANGE) }),
     recoveryS,
     ...resolveEarlierRecoveries(earlier, { recoveryS, nemeses: faults.nemeses }, workloadPlugin),
     ...(recoverWithinS !== undefined && { recoverWithinS }),

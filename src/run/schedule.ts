@@ -111,6 +111,7 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions()), { ...live, periods }),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
+    opLimit: scenario.opLimit,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
     waitsForHeals: isRealTime || traitsOf(target).isExternal || scenario.schedule !== undefined,

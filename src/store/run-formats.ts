@@ -8,6 +8,7 @@ import { FINGERPRINT_ENTRIES_MAX } from '../core/fingerprint.ts';
 import type { Accesses } from '../core/history/access.ts';
 import {
   BACKLOG_MAX,
+  OP_LIMIT_RANGE,
   type Range,
   RECOVERY_BOUND_RANGE,
   SCENARIO_RANGES,
@@ -115,6 +116,7 @@ const scenario = v.object({
   ),
   fitsRate: v.optional(v.literal(true)),
   shortRecovery: v.optional(v.literal(true)),
+  opLimit: v.optional(inRange(OP_LIMIT_RANGE)),
   loadDelayS: v.optional(inRange(SCENARIO_RANGES.recoveryS)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   testsFirstStart: v.optional(v.boolean()),

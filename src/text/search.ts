@@ -1,5 +1,12 @@
 /** The lines of a soak's summary about its recipes, and about the facts from which it chose them. */
-import { type SearchSummary, type Topology, untriedFaultRecipes, untriedRecipes } from '../views/search.ts';
+import {
+  missedRecipes,
+  type RecipeCoverage,
+  type SearchSummary,
+  type Topology,
+  untriedFaultRecipes,
+  untriedRecipes,
+} from '../views/search.ts';
 import type { SoakResult } from '../views/seed.ts';
 import { grouped, labelled } from './format.ts';
 
@@ -7,19 +14,24 @@ const ADVISED_RECIPES_MAX = 3;
 
 /** The end of the headline. A soak that has found a failure had no reason to try more. */
 export function untriedText({ valid, search }: SoakResult): string {
+  if (valid === false) return '';
   const { length } = untriedRecipes(search);
-  return valid === false || length === 0 ? '' : `; ${length} of ${search!.recipes.length} recipes not tried`;
+  const missed = missedRecipes(search).map(({ name }) => `; ${name} missed its purpose`);
+  return `${length === 0 ? '' : `; ${length} of ${search!.recipes.length} recipes not tried`}${missed.join('')}`;
 }
 
 export function searchLines({ valid, results, search }: SoakResult): string[] {
   if (search === undefined) return [];
-  const run = search.recipes.filter(({ seeds }) => seeds > 0);
+  const missed = missedRecipes(search);
+  const run = search.recipes.filter((each) => each.seeds > each.unknownSeeds && !missed.includes(each));
   const untried = valid === false ? [] : untriedRecipes(search);
   const untriedNames = untried.map(({ name, seeds }) => (seeds > 0 ? `${name} (on some workloads)` : name));
   const seedsMin = untried.reduce((sum, { missingSeeds }) => sum + missingSeeds, results.length);
   const advice = search.named === undefined ? 'name them with --recipe, or ' : '';
   const failing = results.flatMap((seed) => (seed.valid === false && seed.recipe) || []);
-  const inconclusive = run.filter(({ seeds, unknownSeeds }) => unknownSeeds === seeds);
+  const inconclusive = search.recipes.filter(
+    ({ seeds, unknownSeeds }) => seeds > 0 && unknownSeeds === seeds,
+  );
   const line = (title: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [labelled('', `${title}: ${items.join(', ')}`)];
   return [
@@ -30,17 +42,16 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
       search.named?.lightBursts ? ['burst, with a light load'] : [],
     ),
     ...line('found a failure', [...new Set(failing)]),
-    ...line(
-      'ran',
-      run.map(({ name, seeds }) => (seeds > 1 ? `${name}×${grouped(seeds)}` : name)),
-    ),
-    ...line(
-      'ran, but gave no verdict',
-      inconclusive.map(({ name }) => name),
-    ),
+    ...line('ran', run.map(withSeedCount)),
+    ...line('gave no verdict', inconclusive.map(withSeedCount)),
+    ...line('missed its purpose', missed.map(withSeedCount)),
     ...line(`not tried (${advice}run at least ${grouped(seedsMin)} seeds)`, untriedNames),
     ...line('left out on this deployment', omittedByNeed(search)),
   ];
+}
+
+function withSeedCount({ name, seeds }: RecipeCoverage): string {
+  return seeds > 1 ? `${name}×${grouped(seeds)}` : name;
 }
 
 /** How to get to faults, if the budget sufficed only for seeds without any. */

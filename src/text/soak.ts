@@ -28,6 +28,7 @@ import { faultAdviceLines, searchLines, untriedText } from './search.ts';
 import {
   fewWritesWarnings,
   inapplicableWarnings,
+  missedPurposeWarnings,
   outageTraits,
   qualifiedVerdict,
   seedEgressWarnings,
@@ -78,7 +79,12 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     headline(soak, paint),
     ...warningLines(
-      [...recoveryWarnings(notes), ...fewWritesWarnings(soak), ...inapplicableWarnings(soak)],
+      [
+        ...recoveryWarnings(notes),
+        ...fewWritesWarnings(soak),
+        ...inapplicableWarnings(soak),
+        ...missedPurposeWarnings(soak),
+      ],
       paint,
     ),
     ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),

@@ -7,7 +7,7 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLivenessOnly } from '../core/verdict/warnings.ts';
 import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
-import { inapplicableText, untriedRecipes } from '../views/search.ts';
+import { inapplicableText, missedRecipes, untriedRecipes } from '../views/search.ts';
 import type { SeedResult, SoakResult } from '../views/seed.ts';
 import { grouped, plural, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
@@ -146,6 +146,18 @@ export function inapplicableWarnings({ valid, search }: SoakResult): string[] {
   return valid === false ? [] : inapplicable.map((each) => `the recipe ${inapplicableText(each)}`);
 }
 
+/** A checker's advice applies to the command of one seed, because options of the load rule out the recipe. */
+export function missedPurposeWarnings({ valid, search, results }: SoakResult): string[] {
+  if (valid === false) return [];
+  return missedRecipes(search).flatMap(({ name, missedPurpose = [] }) =>
+    missedPurpose.map(({ workload, seed, gap }) => {
+      const command = results.find((each) => each.seed === seed)?.reproduce;
+      const advice = command === undefined ? '' : `; to test more, adjust this command: ${command}`;
+      return `the recipe ${name} does not count as run for ${workload}: in seed ${seed}, ${gap}${advice}`;
+    }),
+  );
+}
+
 export function soakWarnings(soak: SoakResult): string[] {
   const { valid, results } = soak;
   const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
@@ -155,6 +167,7 @@ export function soakWarnings(soak: SoakResult): string[] {
     ...ofRecovery,
     ...fewWritesWarnings(soak),
     ...inapplicableWarnings(soak),
+    ...missedPurposeWarnings(soak),
     ...untriedWarnings(soak),
     ...seedWarnings(results),
     ...(soak.droppedWarnings ?? []),

@@ -16,6 +16,13 @@ export interface Topology {
   readonly workers: readonly NodeId[];
 }
 
+export interface MissedPurpose {
+  readonly workload: string;
+  /** The latest seed that missed, and what it left untested. */
+  readonly seed: number;
+  readonly gap: string;
+}
+
 export interface RecipeCoverage {
   readonly name: string;
   /** The finished seeds of the recipe. */
@@ -24,6 +31,8 @@ export interface RecipeCoverage {
   readonly unknownSeeds: number;
   /** The further seeds that it takes to try the recipe once. Some recipes run for each workload. */
   readonly missingSeeds: number;
+  /** The workloads on which the recipe has had valid seeds, but none that did what the recipe is for. */
+  readonly missedPurpose?: readonly MissedPurpose[];
   /** Set if the seeds of the recipe have no faults. */
   readonly isFaultFree?: true;
 }
@@ -54,6 +63,11 @@ export interface SearchSummary {
 
 export function untriedRecipes(search: SearchSummary | undefined): readonly RecipeCoverage[] {
   return search?.recipes.filter(({ missingSeeds }) => missingSeeds > 0) ?? [];
+}
+
+/** The recipes that have had seeds, but do not count as run, because those missed their purpose. */
+export function missedRecipes(search: SearchSummary | undefined): readonly RecipeCoverage[] {
+  return search?.recipes.filter(({ missedPurpose }) => missedPurpose !== undefined) ?? [];
 }
 
 export function untriedFaultRecipes(search: SearchSummary | undefined): string[] {

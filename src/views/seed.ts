@@ -44,6 +44,8 @@ export interface SeedResult extends RecoveryNotes {
   readonly recipe?: string;
   /** Set in a soak of a server, for a seed with faults that served hardly a write before its recovery. */
   readonly servedFewWrites?: true;
+  /** Set for a valid burst that has not done what a burst is for: what it left untested. */
+  readonly burstGap?: string;
   /** For a branch, the seed of its last part; `scenario.seed` is that of its first. */
   readonly seed: number;
   /**

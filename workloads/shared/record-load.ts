@@ -1,6 +1,11 @@
 /**
  * The load of the workload `resources`. Races need several requests for the same record, so only a few
  * records are in use at a time, and requests that can conflict are sent one right after the other.
+ *
+ * That does not suffice in a burst. A server with 4 workers and 64 waiting requests seldom runs two given
+ * requests at the same moment, and most clients create records while they wait for an id. The second half of
+ * a burst therefore consists of *duels*: the load waits until the server is nearly idle, and then sends two
+ * conflicting writes for a record that nothing else touches. The final read of the record shows the outcome.
  */
 import {
   type Asked,
@@ -35,6 +40,8 @@ const EARLY_DELETE_RATIO = 0.3;
 const LIST_RATIO_MAX = 0.05;
 /** Lists become rarer as they grow, so that a turn reads at most about this many records on average. */
 const LISTED_PER_TURN = 2;
+/** A duel begins when at most this many operations are in flight, so that one slow request stalls nothing. */
+const IN_FLIGHT_BEFORE_DUEL_MAX = 1;
 
 interface ActiveRecord {
   readonly key: Key;
@@ -57,6 +64,10 @@ interface State {
   readonly awaited: readonly Key[];
   /** Recent creates with an idempotency key. Their records never change, since a retry could undo that. */
   readonly retriable: readonly Invocation[];
+  /** The number of operations until the duels begin. Infinity unless the run is a burst. */
+  readonly opsUntilDuels: number;
+  /** In a burst: the surplus records that have had no duel yet. */
+  readonly untouched: readonly Pick<ActiveRecord, 'key' | 'shape' | 'wasRead'>[];
 }
 
 type Turn = Partial<State> & Pick<State, 'queue'>;
@@ -69,9 +80,18 @@ class RecordLoad implements Generator {
   }
 
   op(context: Context): Asked {
-    const turn = this.#state.queue.length > 0 ? this.#state : nextTurn(this.#state, context.random);
+    const turn = this.#turn(context);
+    if (turn === undefined) return 'pending';
     const [op, ...queue] = turn.queue;
-    return nextOpThen(op!, context, this.#with({ ...turn, queue }));
+    const opsUntilDuels = this.#state.opsUntilDuels - 1;
+    return nextOpThen(op!, context, this.#with({ ...turn, queue, opsUntilDuels }));
+  }
+
+  #turn({ random, threadCount, freeCount }: Context): Turn | undefined {
+    const state = this.#state;
+    if (state.queue.length > 0) return state;
+    if (state.opsUntilDuels > 0) return nextTurn(state, random);
+    return threadCount - freeCount <= IN_FLIGHT_BEFORE_DUEL_MAX ? nextDuel(state, random) : undefined;
   }
 
   update({ random }: Context, { op }: GeneratorEvent): Generator {
@@ -85,15 +105,19 @@ class RecordLoad implements Generator {
   }
 
   #afterCreate({ type, key, value, error }: Op, random: Random): Generator {
-    const { shapes, active, activeMax, retriable } = this.#state;
+    const { shapes, active, activeMax, retriable, opsUntilDuels, untouched } = this.#state;
     // The creates that an outage refuses must not displace those that the system may have forgotten.
     if (error === 'connection-refused' && retriable.at(-1)?.key === key)
       return this.#with({ retriable: retriable.slice(0, -1) });
     if (!this.#state.awaited.includes(key!)) return this;
     const awaited = this.#state.awaited.filter((each) => each !== key);
-    // A surplus record stays untouched, so no update can hide its loss.
-    if (type !== 'ok' || active.length >= activeMax) return this.#with({ awaited });
+    if (type !== 'ok') return this.#with({ awaited });
     const shape = shapes.find(({ name }) => name === (value as CreateValue).resource)!;
+    const isSurplus = active.length >= activeMax || opsUntilDuels <= 0;
+    // Outside a burst, a surplus record stays untouched, so no update can hide its loss.
+    if (isSurplus && opsUntilDuels === Infinity) return this.#with({ awaited });
+    if (isSurplus)
+      return this.#with({ awaited, untouched: [...untouched, { key: key!, shape, wasRead: false }] });
     const willBeDeleted = shape.hasDelete && random.chance(DELETED_RATIO);
     const turnsLeft =
       willBeDeleted && random.chance(EARLY_DELETE_RATIO) ? TURNS_AFTER_DELETE : TURNS_PER_RECORD;
@@ -106,7 +130,11 @@ class RecordLoad implements Generator {
   }
 }
 
-export function recordLoad(shapes: readonly ResourceShape[], activeMax: number): Generator {
+export function recordLoad(
+  shapes: readonly ResourceShape[],
+  activeMax: number,
+  opsUntilDuels: number,
+): Generator {
   return new RecordLoad({
     shapes,
     activeMax,
@@ -116,6 +144,8 @@ export function recordLoad(shapes: readonly ResourceShape[], activeMax: number):
     active: [],
     awaited: [],
     retriable: [],
+    opsUntilDuels,
+    untouched: [],
   });
 }
 
@@ -137,6 +167,25 @@ function nextTurn(state: State, random: Random): Turn {
     nextMark: nextMark + queue.filter(({ f }) => f === 'update').length,
     active: active.map((each) => (each === record ? used : each)).filter(({ turnsLeft }) => turnsLeft > 0),
   };
+}
+
+function nextDuel(state: State, random: Random): Turn {
+  const { shapes, nextKey, nextMark } = state;
+  const [record, ...untouched] = state.untouched;
+  // A few records in reserve give a read the time to return before the duel on its record.
+  if (record === undefined || untouched.length <= IN_FLIGHT_BEFORE_DUEL_MAX)
+    return creatingTurn(state, shapes[nextKey % shapes.length]!, random);
+  const { key, shape, wasRead } = record;
+  // A conditional update needs a version of the record.
+  if (shape.hasConditionalUpdate && shape.hasRead && !wasRead && random.chance(CONDITIONAL_RATIO))
+    return {
+      queue: [{ f: 'read', key, value: { resource: shape.name } }],
+      untouched: untouched.toSpliced(IN_FLIGHT_BEFORE_DUEL_MAX + 1, 0, { ...record, wasRead: true }),
+    };
+  const willBeDeleted = shape.hasDelete && !wasRead && random.chance(DELETED_RATIO);
+  const lastTurn = { ...record, turnsLeft: TURNS_AFTER_DELETE, willBeDeleted };
+  const queue = recordOperations(lastTurn, nextMark, random, { read: 0, conditional: 1 });
+  return { queue, untouched, nextMark: nextMark + queue.filter(({ f }) => f === 'update').length };
 }
 
 function plainCreate({ nextKey, nextMark, awaited }: State, shape: ResourceShape): Turn {
@@ -166,7 +215,12 @@ function creatingTurn(state: State, shape: ResourceShape, random: Random): Turn 
 }
 
 /** The operations of one turn on an active record. Its updates use the marks from `mark` on. */
-function recordOperations(record: ActiveRecord, mark: number, random: Random): Invocation[] {
+function recordOperations(
+  record: ActiveRecord,
+  mark: number,
+  random: Random,
+  ratios = { read: READ_RATIO, conditional: CONDITIONAL_RATIO },
+): Invocation[] {
   const { key, shape, turnsLeft, willBeDeleted, wasRead } = record;
   const resource = shape.name;
   const canUpdate = shape.updatedFields.length > 0 && !(shape.hasUpsert && willBeDeleted);
@@ -182,9 +236,9 @@ function recordOperations(record: ActiveRecord, mark: number, random: Random): I
     const deletion = { f: 'delete', key, value: { resource } };
     return canUpdate ? random.shuffle([update(0), deletion]) : [deletion];
   }
-  if (!canUpdate || (willBeDeleted && turnsLeft < TURNS_AFTER_DELETE) || random.chance(READ_RATIO))
+  if (!canUpdate || (willBeDeleted && turnsLeft < TURNS_AFTER_DELETE) || random.chance(ratios.read))
     return [shape.hasRead ? { f: 'read', key, value: { resource } } : listing(shape)];
-  const isConditional = shape.hasConditionalUpdate && wasRead && random.chance(CONDITIONAL_RATIO);
+  const isConditional = shape.hasConditionalUpdate && wasRead && random.chance(ratios.conditional);
   return [update(0, isConditional), update(1, isConditional)];
 }
 

@@ -70,6 +70,10 @@ export const LOAD_OPTIONS = {
     takes: 'TIME',
     doc: `Duration of the load with faults (default: ${DEFAULTS.timeLimitS}s)`,
   },
+  'op-limit': {
+    takes: 'N',
+    doc: 'In a run without faults, end the load after this many operations, or else at --time-limit',
+  },
   recovery: {
     takes: 'TIME',
     doc: `Time that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS}s)`,
@@ -199,6 +203,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     concurrency: options.text('concurrency'),
     rate: options.number('rate'),
     timeLimitS: options.duration('time-limit'),
+    opLimit: options.number('op-limit'),
     recoveryS: options.duration('recovery'),
     recoverWithinS: options.duration('recover-within'),
     recoveryRate: options.number('recovery-rate'),

@@ -42,9 +42,9 @@ export function unmetNeeds({ needs = [] }: Recipe, input: ScenarioInput, real: R
   );
 }
 
-/** The wall time of the recipe's first seed. */
+/** The wall time of the recipe's first seed. An exact load ends long before its time limit. */
 export function expectedSeedS({ loads: [first], hasExactLoad }: Recipe): number {
-  return OVERHEAD_S + Math.max(first?.timeLimitS ?? 0, hasExactLoad ? 0 : TIME_LIMIT_S_MIN);
+  return OVERHEAD_S + (hasExactLoad ? 0 : Math.max(first?.timeLimitS ?? 0, TIME_LIMIT_S_MIN));
 }
 
 /** Whether the recipe still tests what it is meant for with a lower time limit. */

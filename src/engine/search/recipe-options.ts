@@ -18,9 +18,9 @@ const TRIGGERED_RATIO = 0.5;
 
 /** After one miss, the burst waits for the system. After each further one, it has half as many clients. */
 export function burst({ misses, isLight }: Draw): SeedOptions {
-  const concurrency = Math.max(4, (isLight ? LIGHT_BURST : BURST).concurrency / 2 ** Math.max(0, misses - 1));
-  const load = isLight && { rate: LIGHT_BURST.rate };
-  return { ...load, concurrency: String(concurrency), nemeses: [], nemesisTargets: [] };
+  const { rate, opLimit, concurrency: clientsMax } = isLight ? LIGHT_BURST : BURST;
+  const concurrency = Math.max(4, clientsMax / 2 ** Math.max(0, misses - 1));
+  return { rate, opLimit, concurrency: String(concurrency), nemeses: [], nemesisTargets: [] };
 }
 
 /** Timeouts fail such a seed, so neither a cold start nor the speed of the machine may cause them. */

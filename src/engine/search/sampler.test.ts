@@ -181,7 +181,7 @@ it('combines every membership change with an outage', async () => {
 it('gives a light burst few operations, and still treats it as a burst', async () => {
   const open = { recipe: 'burst', count: 0, turn: 0, misses: 0, facts: ALONE, isLight: true };
   const scenario = await scenarioOf({ input: ON_SERVICE, seed: 0, open }, catalog);
-  expect(scenario.rate * scenario.timeLimitS).toBeCloseTo(30);
+  expect(scenario.opLimit).toBe(30);
   expect(scenario.concurrency).toBe(16);
   expect(isBurst(scenario)).toBe(true);
 });

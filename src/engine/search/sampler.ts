@@ -140,7 +140,7 @@ function fittedToTarget(
   const isPaced = options.pace !== undefined || options.nemeses !== undefined;
   // If the user has given a part of the load, the swarm's load suits faults at random times best.
   if (!open.load && !isPaced) return options;
-  const { rate, timeLimitS, opTimeoutS } = { ...load, ...options };
+  const { rate, opTimeoutS } = { ...load, ...options };
   const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload] ?? 0) : 0;
   const recoveryRate = Math.min(rate, RECOVERY_RATE[isPaced ? 'paced' : 'random']);
   return {
@@ -148,17 +148,21 @@ function fittedToTarget(
     ...options,
     ...(opTimeoutS !== undefined && { opTimeoutS: Math.max(opTimeoutS, slowestOpS) }),
     ...(input.rate === undefined && options.nemeses?.length !== 0 && { recoveryRate }),
-    ...(facts.servesLate && timeLimitS <= LOAD_DELAY_S && { loadDelayS: LOAD_DELAY_S }),
+    ...(facts.servesLate &&
+      shortestLoadS({ ...load, ...options }) <= LOAD_DELAY_S && { loadDelayS: LOAD_DELAY_S }),
     // The recipe may name any node that earlier seeds have had.
     ...(facts.dependencies.length > 0 && { nodes: target.nodeCount }),
   };
 }
 
-function warmUpDelay(
-  { warmUpS = 0 }: SystemFacts,
-  { timeLimitS = SOAK_TIME_LIMIT_S, loadDelayS = 0 }: Partial<ScenarioInput>,
-): Partial<ScenarioInput> {
-  return warmUpS > loadDelayS && warmUpS >= WARM_UP_RATIO * timeLimitS ? { loadDelayS: warmUpS } : {};
+function warmUpDelay({ warmUpS = 0 }: SystemFacts, input: Partial<ScenarioInput>): Partial<ScenarioInput> {
+  const isLong = warmUpS > (input.loadDelayS ?? 0) && warmUpS >= WARM_UP_RATIO * shortestLoadS(input);
+  return isLong ? { loadDelayS: warmUpS } : {};
+}
+
+/** A system that rejects every request at once uses up a limit on the operations at the full rate. */
+function shortestLoadS({ timeLimitS = SOAK_TIME_LIMIT_S, opLimit, rate }: Partial<ScenarioInput>): number {
+  return opLimit === undefined || rate === undefined ? timeLimitS : Math.min(timeLimitS, opLimit / rate);
 }
 
 /** A test command is a whole process with a load of its own, so it keeps the default rate and timeout. */

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import { BURST } from '../../core/burst.ts';
-import { faultAdviceLines, searchLines } from '../../text/search.ts';
-import { inapplicableWarnings } from '../../text/warnings.ts';
+import { BURST, isBurst } from '../../core/burst.ts';
+import { faultAdviceLines, searchLines, untriedText } from '../../text/search.ts';
+import { inapplicableWarnings, missedPurposeWarnings } from '../../text/warnings.ts';
 import { WAIT } from '../pool/batch.ts';
+import { burstGapOf } from './burst-gap.ts';
 import { recipeName } from './recipe-name.ts';
 import { OrderedSearch, Search } from './search.ts';
 
@@ -189,4 +190,46 @@ it.each([
   );
   const soak = { valid: 'unknown', subject: { budgetMs: 1000 }, drawsFaults: true, search: summary };
   expect(faultAdviceLines({ ...soak, results: [{ scenario: { nemeses } }] }).join('\n')).toMatch(advice);
+});
+
+it('does not count a burst that missed its purpose as run, until one on that workload has met it', () => {
+  const target = { kind: 'server', nodeCount: 3, clients: { a: {}, b: {} } };
+  const search = new Search({ target: 'any', workload: 'all' }, target, 0, 9, undefined, ['burst']);
+  const results = [];
+  const summaryAfter = (workload, burstGap) => {
+    const seed = results.length;
+    const scenario = { ...BURST, nemeses: [], workload };
+    results.push({ seed, valid: true, counts: { ok: 90 }, scenario, burstGap, reproduce: `test ${seed}` });
+    search.learn(search.next(seed), { result: results[seed] });
+    const soak = { valid: true, results, search: search.summary };
+    return [untriedText(soak), ...searchLines(soak), ...missedPurposeWarnings(soak)].join('\n');
+  };
+  summaryAfter('a', undefined);
+  const missed = summaryAfter('b', 'no update succeeded');
+  expect(missed).toMatch(/^; burst missed its purpose\n/);
+  expect(missed).toMatch(/burst does not count as run for b: in seed 1, no update succeeded; .*: test 1$/);
+  expect(missed).not.toContain('ran: burst');
+  summaryAfter('a', 'no update succeeded');
+  const met = summaryAfter('b', undefined);
+  expect(met).toContain('ran: burst×4');
+  expect(met).not.toMatch(/missed|does not count/);
+});
+
+it.each([
+  [{}, 300, undefined, undefined],
+  [{}, 300, 'no delete succeeded', 'no delete succeeded'],
+  [{}, 70, undefined, 'only 70 of 300 operations had a definite outcome within 30 s'],
+  [{ rate: 10 }, 70, 'no delete succeeded', undefined],
+])(
+  'finds the gap of a burst with %j, %i successes and the warning %j',
+  (changes, ok, singleRunWarning, gap) => {
+    const scenario = { ...BURST, nemeses: [], ...changes };
+    const results = [{ stats: { singleRunWarning } }];
+    expect(burstGapOf({ scenario, results, counts: { ok, fail: 0 } })).toBe(gap);
+  },
+);
+
+it('takes a stored burst without a limit on its operations for a burst', () => {
+  expect(isBurst({ nemeses: [], rate: 2000, timeLimitS: 0.1 })).toBe(true);
+  expect(isBurst({ nemeses: [], rate: 2000, timeLimitS: 30 })).toBe(false);
 });

@@ -4,7 +4,7 @@
  *
  * Take a soak of two API nodes and their database:
  *
- * 1. Each workload begins with a *burst*: conflicting requests for a moment, without faults. A burst finds
+ * 1. Each workload begins with a *burst*: a few hundred conflicting requests, without faults. A burst finds
  *    plain races, and shows that the API nodes call the database, which writes files.
  * 2. The database is therefore a dependency and a store (`topology.ts`). The recipes that require those now
  *    apply (`recipes.ts`), such as a lost reply to a `COMMIT`, a power failure, and an outage of a minute.
@@ -26,6 +26,8 @@ import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
 import {
   type InapplicableRecipe,
   inapplicableText,
+  type MissedPurpose,
+  type RecipeCoverage,
   type SearchSummary,
   type Topology,
 } from '../../views/search.ts';
@@ -78,6 +80,8 @@ export class Search {
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
   readonly #warmUp = new WarmUp();
+  /** By workload, for those with a valid burst. Null once a burst has done what it is for. */
+  readonly #burstMisses = new Map<string, MissedPurpose | null>();
   #nodeFacts: readonly NodeFacts[] = [];
   #observed: Topology | undefined;
   #lacking: readonly Capability[] = [];
@@ -123,7 +127,7 @@ export class Search {
   get summary(): SearchSummary {
     // A branch adds no kind of fault, so a soak without one has no gap to report.
     const recipes = [...this.#weights().keys()]
-      .map((recipe) => this.#ledger.coverage(recipe))
+      .map((recipe) => this.#coverage(recipe))
       .filter(({ name, seeds }) => seeds > 0 || name !== BRANCH_RECIPE.name);
     const omitted = [...applicableRecipes(this.#input, this.#target, this.#facts()).keys()]
       .map((recipe) => ({ name: recipe.name, needs: this.#unmetNeeds(recipe) }))
@@ -135,6 +139,15 @@ export class Search {
       ...(this.#selected && { named: { inapplicable: this.#inapplicable(), ...light } }),
       ...(this.#observed && { topology: this.#observed }),
     };
+  }
+
+  #coverage(recipe: Recipe): RecipeCoverage {
+    const missedPurpose = recipe === BURST_RECIPE ? this.#missedBursts : [];
+    return { ...this.#ledger.coverage(recipe), ...(missedPurpose.length > 0 && { missedPurpose }) };
+  }
+
+  get #missedBursts(): MissedPurpose[] {
+    return [...this.#burstMisses.values()].filter((miss) => miss !== null);
   }
 
   /** The next seed, in the light of all that `learn` has been given. */
@@ -171,6 +184,8 @@ export class Search {
     const realCost = this.#real?.overlaps ? recipe.cost * COST_SCALE : outcome.wallMs;
     const cost = this.#real === undefined ? (result.events ?? 0) : realCost;
     this.#ledger.finish(recipe, cost, result.valid === 'unknown');
+    if (recipe === BURST_RECIPE && result.valid !== 'unknown' && !this.#hasLightBursts)
+      this.#addBurst(result);
     // The branches of a failed run would mostly repeat its failure, and a schedule leaves few choices.
     const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
     if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
@@ -181,6 +196,11 @@ export class Search {
     // The nodes of a system that has not served may not have talked yet.
     if (this.#declared !== undefined && result.counts.ok > 0)
       this.#observe(result, this.#declared, name === BURST_RECIPE.name);
+  }
+
+  #addBurst({ seed, scenario: { workload }, burstGap: gap }: SeedResult): void {
+    const hasMissed = gap !== undefined && this.#burstMisses.get(workload) !== null;
+    this.#burstMisses.set(workload, hasMissed ? { workload, seed, gap } : null);
   }
 
   #observe({ coverage, counts, durationMs }: SeedResult, declared: DeclaredNodes, isBurst: boolean): void {

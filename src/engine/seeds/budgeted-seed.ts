@@ -63,7 +63,9 @@ export async function budgetedRun(
     spare,
   );
   const wallMs = context.clock.nowMs() - startMs;
-  if (!run.result.evidence?.interrupted) timer.add(scenario, wallMs, setUpMs);
+  // A load with a limit on its operations mostly ends long before its time limit.
+  const timeLimitS = Math.min(scenario.timeLimitS, scenario.opLimit ? run.seed.durationMs / 1000 : Infinity);
+  if (!run.result.evidence?.interrupted) timer.add({ ...scenario, timeLimitS }, wallMs, setUpMs);
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
 
   // Without its final reads, a run may lack data that the system has. An outage needs no such reads.

@@ -34,6 +34,7 @@ import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
 import { commonWarnings } from '../run-warnings.ts';
 import { scheduleWarnings } from '../schedule-warnings.ts';
+import { burstGapOf } from '../search/burst-gap.ts';
 import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import type { SeedMonitor } from './seed-monitor.ts';
@@ -314,6 +315,7 @@ export function seedResultOf(
     ...(warnsOfSchedule ? scheduleWarnings(valid, outcome) : []),
   ];
   const probes = probesOf(outcome);
+  const burstGap = valid === true ? burstGapOf(outcome) : undefined;
   const { fileCalls = {} } = outcome;
   // The duration of a test command says nothing about when the system served it.
   const writes =
@@ -326,6 +328,7 @@ export function seedResultOf(
     causes,
     idleNemeses,
     ...(warnings.length > 0 && { warnings }),
+    ...(burstGap !== undefined && { burstGap }),
     ...(egress !== undefined && { egress }),
     ...recoveryNotes(outcome),
     ...(silentNemeses.length > 0 && { silentNemeses }),

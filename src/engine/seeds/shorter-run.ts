@@ -31,6 +31,8 @@ export async function shorterRun(
   if (options.signal.aborted || isHung(failed) || failed.isTooSlow || evidence.isAborted) return undefined;
   // A schedule must end within the time limit.
   if (history.length === 0 || scenario.schedule !== undefined) return undefined;
+  // The number of operations decides the length of such a run.
+  if (scenario.opLimit !== undefined) return undefined;
   const final = await finalAnomaliesOf(failed, options.catalog);
   const kinds = kindsOf(failed);
   // A kind that is not final has no such time, and keeps the run as it is.

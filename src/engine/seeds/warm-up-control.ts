@@ -75,7 +75,8 @@ export function excusedByWarmUp(seed: SeedResult, failed: FailedRun, warmUpMs: n
 }
 
 function controlScenario(scenario: Scenario, timeLimitS: number): Scenario {
-  const { pace: _pace, recoveryRate: _rate, ...plain } = withoutNemeses(withWholeRecovery(scenario));
+  const whole = withoutNemeses(withWholeRecovery(scenario));
+  const { pace: _pace, recoveryRate: _rate, opLimit: _limit, ...plain } = whole;
   return { ...plain, rate: Math.min(scenario.rate, CONTROL_RATE), timeLimitS };
 }
 
