@@ -57,7 +57,13 @@ it.each([
 });
 
 it('excuses a warm-up that the first write starts', async () => {
-  expect(await firstSeeds('if (value && writtenS >= 0 && writtenS < 15) return', 1)).toMatchObject([EXCUSED]);
+  expect(await firstSeeds('if (value && writtenS >= 0 && writtenS < 45) return', 1)).toMatchObject([EXCUSED]);
+});
+
+it('continues a burst after a warm-up that ends within its time limit', async () => {
+  const [burst] = await firstSeeds('if (value && writtenS >= 0 && writtenS < 15) return', 1);
+  expect(burst).toMatchObject({ valid: true, anomalies: [] });
+  expect(burst.counts.ok + burst.counts.info).toBeGreaterThanOrEqual(burst.scenario.opLimit);
 });
 
 it.each([
