@@ -75,6 +75,8 @@ const EFFECT_WEIGHTS: Readonly<Record<string, Readonly<Record<StepFault['at'], n
 };
 /** A fault on the connection of a client runs little code of the system. */
 const CLIENT_WEIGHT = 0.3;
+/** A step that has not recurred may be a rare one, but most likely its name is generated. */
+const TRANSIENT_WEIGHT = 0.3;
 
 /** One step with one kind of fault. Replicas share their trials. */
 interface Trial {
@@ -94,8 +96,9 @@ interface State {
   readonly counts: ReadonlyMap<string, number>;
 }
 
+/** The transient steps share one count, or each new one would be the least tried. */
 function keyOf({ kind, step, at }: Trial): string {
-  return `${kind} ${at} ${step.isFromClient} ${step.name}`;
+  return `${kind} ${at} ${step.isFromClient} ${step.isTransient ? '' : step.name}`;
 }
 
 /**
@@ -163,8 +166,9 @@ function trialsOf(options: NemesisOptions, cluster: ClusterView): Trial[] {
 }
 
 function weightOf({ kind, step, at }: Trial): number {
-  if (step.isFromClient && kind !== 'kill-step') return CLIENT_WEIGHT;
-  return step.hasEffect ? EFFECT_WEIGHTS[kind]![at] : 1;
+  const factor = step.isTransient ? TRANSIENT_WEIGHT : 1;
+  if (step.isFromClient && kind !== 'kill-step') return factor * CLIENT_WEIGHT;
+  return factor * (step.hasEffect ? EFFECT_WEIGHTS[kind]![at] : 1);
 }
 
 /**

@@ -87,3 +87,18 @@ it.each(['api-1 api-2 worker-1 worker-2 cron', 'z y x w v', 'n1 n2 n3 n4 n5'])(
     expect(spared(values.slice(15))).toEqual([1, 3]);
   },
 );
+
+it('spends few faults on any number of steps that have not recurred', () => {
+  const own = { node: 'api', isFromClient: false, hasEffect: true };
+  const transient = Array.from({ length: 150 }, (_, i) => ({ ...own, name: `GET /${i}`, isTransient: true }));
+  const steps = [{ ...own, name: 'COMMIT' }, ...transient];
+  const aims = generated(150, ['api'], steps, { intervalMs: 500 }).flatMap(({ step }) => step ?? []);
+  const commits = aims.filter((step) => step === 'COMMIT').length;
+  expect(commits).toBeGreaterThan(0.65 * aims.length);
+  expect(commits).toBeLessThan(aims.length);
+});
+
+it('still hits the one savepoint that a stored fault names', () => {
+  const writes = postgres('SAVEPOINT trx11', 'SAVEPOINT trx12');
+  expect(aim('SAVEPOINT trx12', writes)).toMatchObject({ hits: [-1], steps: [{ name: 'SAVEPOINT ?' }] });
+});

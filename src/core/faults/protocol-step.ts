@@ -21,6 +21,8 @@ export interface ProtocolStep {
   readonly protocol?: 'postgres' | 'mysql' | 'redis' | 'http';
   /** Set if the request sets up its connection, as a login does. */
   readonly isHandshake?: boolean;
+  /** Set while the run has not seen the step recur, as for a request with a generated name. */
+  readonly isTransient?: true;
   /** The other names that release 0.3.0 gave these requests. They can contain values, so never show them. */
   readonly formerNames?: ReadonlySet<string>;
 }
@@ -41,7 +43,7 @@ export interface StepFault {
   readonly action: 'reset' | 'hold' | 'pause' | 'kill' | 'close' | 'cut';
   /** The fault waits for a step of one of these nodes. */
   readonly nodes: readonly NodeId[];
-  /** The name of the step, or the start of it. */
+  /** The name of the step, or the start of it. In a whole name, `{name}` stands for any one word. */
   readonly step: string;
   /** At `reply`, the request has been processed. At `request`, it has not. */
   readonly at: 'request' | 'reply';

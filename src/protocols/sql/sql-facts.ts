@@ -2,6 +2,7 @@
 import { type Access, combinedAccess, type Facts, NO_ACCESS, UNKNOWN_WRITE } from '../facts.ts';
 import { cachedByText } from '../text-cache.ts';
 import { queryAccess, type SqlStatement } from './query.ts';
+import { sessionName } from './session-names.ts';
 import { type SqlDialect, sqlTokens, type Token, vocabulary, withoutValues } from './tokens.ts';
 
 export interface SqlFacts extends Facts, SqlStatement {
@@ -29,7 +30,8 @@ export function sqlFacts(sql: string, dialect: SqlDialect): SqlFacts {
 
 function uncachedFacts(sql: string, dialect: SqlDialect): SqlFacts {
   const tokens = sqlTokens(sql, dialect);
-  const statements = splitStatements(tokens).map((each): SqlStatement => {
+  const split = splitStatements(tokens);
+  const statements = split.map((each): SqlStatement => {
     const access = statementAccess(each, dialect);
     const isUnreadable = each.some(({ type }) => type === 'unreadable');
     const mayHideWrite = isUnreadable && (access.kind === 'read' || access.kind === 'other');
@@ -37,7 +39,11 @@ function uncachedFacts(sql: string, dialect: SqlDialect): SqlFacts {
     if (result.kind !== 'write') return result;
     return { ...result, writeName: shortened(result.writeName ?? withoutValues(each).split('(', 1)[0]!) };
   });
-  return { ...combinedAccess(statements), name: shortened(withoutValues(tokens)), statements, tokens };
+  const names = new Set(split.map(sessionName));
+  const unnamed = tokens.map(
+    (each): Token => (names.has(each) ? { ...each, type: 'parameter', key: '' } : each),
+  );
+  return { ...combinedAccess(statements), name: shortened(withoutValues(unnamed)), statements, tokens };
 }
 
 function shortened(name: string): string {

@@ -7,6 +7,7 @@ import {
   type StepHit,
   UNDECODED_STEP,
 } from '../../core/faults/protocol-step.ts';
+import { matchesPattern } from './step-pattern.ts';
 import type { StepEvent, WatchedEnd } from './step-watcher.ts';
 
 const EVIDENCE_OF = {
@@ -64,7 +65,7 @@ export class ArmedSteps {
 
   /** Another case, or a name of release 0.3.0, counts only if no step of the node has the exact name. */
   #matchesName({ step: prefix }: StepFault, { step, formerName }: StepEvent): boolean {
-    if (prefix === ANY_STEP || step.name.startsWith(prefix)) return true;
+    if (prefix === ANY_STEP || step.name.startsWith(prefix) || matchesPattern(prefix, step.name)) return true;
     if (!startsInAnyCase(step.name, prefix) && !formerName?.startsWith(prefix)) return false;
     return !this.#seenSteps().some(({ node, name }) => node === step.node && name.startsWith(prefix));
   }

@@ -41,6 +41,18 @@ it.each([
   ["ALTER USER u PASSWORD 'secret", '* ALTER USER u PASSWORD ?'],
   ['SELECT $tag$ secret $tag$, $$ secret $$', 'SELECT ?'],
   ['/* request 7f3a */ SELECT a FROM t WHERE id IN ($1, $2)', 'SELECT a FROM t WHERE id IN (?)'],
+  ['SAVEPOINT trx12', 'SAVEPOINT ?'],
+  ['release savepoint "s140_x3"; RELEASE sp_a', 'release savepoint ?; RELEASE ?'],
+  ['ROLLBACK WORK TO SAVEPOINT active_record_1', 'ROLLBACK WORK TO SAVEPOINT ?'],
+  ['DECLARE "c_7f" NO SCROLL CURSOR FOR SELECT a FROM t', 'DECLARE ? NO SCROLL CURSOR FOR SELECT a FROM t'],
+  ['FETCH FORWARD 100 FROM c_7f; CLOSE c_7f; CLOSE ALL', 'FETCH FORWARD ? FROM ?; CLOSE ?; CLOSE ALL'],
+  ['DELETE FROM t WHERE CURRENT OF c_7f', '* DELETE FROM t WHERE CURRENT OF ?'],
+  [
+    'PREPARE s4 AS SELECT a FROM t; DEALLOCATE PREPARE s4',
+    'PREPARE ? AS SELECT a FROM t; DEALLOCATE PREPARE ?',
+  ],
+  ["PREPARE TRANSACTION 'tx-9'", '* PREPARE TRANSACTION ?'],
+  ['EXECUTE add_order(7)', '* EXECUTE add_order(?)'],
 ])('leaves out the values of %j', (sql, name) => {
   expect(queries(sql)).toEqual([name]);
 });

@@ -5,9 +5,8 @@ import { UNDECODED_STEP } from '../../core/faults/protocol-step.ts';
 import type { Call } from '../call.ts';
 import { ConnectionDecoder } from '../decoder.ts';
 import { FormerNamer } from '../former-names.ts';
+import { StepList } from './step-list.ts';
 
-/** Bounds the list if a program puts values into its requests that are not recognized as such. */
-const STEPS_MAX = 200;
 /** Bounds the memory of a connection whose requests get no replies. */
 const UNANSWERED_MAX = 64;
 
@@ -55,8 +54,8 @@ export class StepWatcher<End extends WatchedEnd> {
   readonly #onStep: (event: StepEvent<End>) => void;
   /** By the end that opened the connection, which is taken for the one that sends requests. */
   readonly #conversations = new WeakMap<End, Conversation>();
-  readonly #steps = new Map<string, ProtocolStep>();
-  readonly #handshakeSteps = new Map<string, ProtocolStep>();
+  readonly #steps = new StepList();
+  readonly #handshakeSteps = new StepList();
   readonly #formerNames = new WeakMap<Call, string>();
   #isStopped = false;
 
@@ -67,12 +66,12 @@ export class StepWatcher<End extends WatchedEnd> {
 
   /** In the order in which they first occurred, without handshakes. */
   get steps(): readonly ProtocolStep[] {
-    return [...this.#steps.values()];
+    return this.#steps.steps;
   }
 
   /** `clear` keeps these, because every new connection repeats them. */
   get handshakeSteps(): readonly ProtocolStep[] {
-    return [...this.#handshakeSteps.values()];
+    return this.#handshakeSteps.steps;
   }
 
   get allSteps(): readonly ProtocolStep[] {
@@ -144,14 +143,7 @@ export class StepWatcher<End extends WatchedEnd> {
   }
 
   #list(step: ProtocolStep, formerName?: string): void {
-    const steps = step.isHandshake ? this.#handshakeSteps : this.#steps;
-    const key = `${step.node} ${step.isFromClient} ${step.name}`;
-    if (steps.size < STEPS_MAX && !steps.has(key)) steps.set(key, step);
-    const listed = steps.get(key);
-    if (formerName === undefined || listed === undefined) return;
-    const { formerNames = new Set<string>() } = listed;
-    if (formerNames.size < STEPS_MAX && !formerNames.has(formerName))
-      steps.set(key, { ...listed, formerNames: new Set(formerNames).add(formerName) });
+    (step.isHandshake ? this.#handshakeSteps : this.#steps).add(step, formerName);
   }
 }
 

@@ -129,7 +129,12 @@ export class InterceptedLinks {
 
   /** Several pods may have seen the same step of their caller. */
   #seenSteps(): ProtocolStep[] {
-    return [...new Map([...this.#seen.values()].flat().map((step) => [JSON.stringify(step), step])).values()];
+    const steps = new Map<string, ProtocolStep>();
+    for (const step of [...this.#seen.values()].flat()) {
+      const key = JSON.stringify({ ...step, isTransient: undefined });
+      if (!steps.has(key) || !step.isTransient) steps.set(key, step);
+    }
+    return [...steps.values()];
   }
 
   async #followReports(host: LinkHost, faults: RealStepFaults): Promise<void> {
