@@ -2,9 +2,11 @@
 import type { Capability } from '../core/cluster.ts';
 import { FaultlineError } from '../core/errors.ts';
 import { LINK_CAPABILITIES } from '../deployments/linux/links/protocol.ts';
+import { IPV4_CAPABILITIES } from '../deployments/linux/network/protocol.ts';
 
 const BY_ERROR_CODE: ReadonlyMap<string, readonly Capability[]> = new Map([
   ['no-interception', LINK_CAPABILITIES],
+  ['no-ipv6-faults', IPV4_CAPABILITIES],
   ['no-packet-queue', ['net.reset', 'net.drop', 'net.dns']],
 ]);
 

@@ -25,8 +25,15 @@ import { holdPauseLease } from './faults/pause-lease.ts';
 import { ServiceFaults } from './faults/service-faults.ts';
 import { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
-import { type Replica, unsupported } from './model.ts';
-import { type Addresses, destinationAt, type OwnSubnet, peersOf, type SidecarAgent } from './network.ts';
+import type { Replica } from './model.ts';
+import {
+  type Addresses,
+  checkIpv4Faults,
+  destinationAt,
+  type OwnSubnet,
+  peersOf,
+  type SidecarAgent,
+} from './network.ts';
 import { OutsideHosts } from './outside-hosts.ts';
 import { outputDirectory } from './project.ts';
 import { RunningProject } from './running-project.ts';
@@ -99,7 +106,6 @@ export class ComposeBackend implements NodeBackend {
   /** Creates the project and starts its sidecars. The first `start` of a node starts the services. */
   static async open(spec: BackendSpec): Promise<ComposeBackend> {
     const { stack } = composeTarget(spec.target);
-    checkPartitionable(spec, stack);
     jobsOf(spec, stack);
     const backend = new ComposeBackend(spec, stack, await RunningProject.register(spec, stack));
     try {
@@ -214,15 +220,18 @@ export class ComposeBackend implements NodeBackend {
 
   async #prepareFaults(addresses: ReadonlyMap<NodeId, Addresses>): Promise<void> {
     const { needs } = this.#spec;
+    const ipv6 = new Map<NodeId, Addresses>();
+    for (const id of addresses.keys()) ipv6.set(id, await this.#project.addressesOf(id, 'GlobalIPv6Address'));
+    checkIpv4Faults(needs, ipv6);
     const all = [...this.#agents].map(([id, agent]) => {
       const isPod = addresses.has(id);
-      return { id, agent, isPod, peers: isPod ? peersOf(id, addresses) : {} };
+      return { id, agent, isPod, peers: isPod ? peersOf(id, addresses, ipv6) : {} };
     });
     await Promise.all(
       all.map(({ id, agent, isPod, peers }) =>
         agent.call('prepare', {
           outputDirectory: outputDirectory(id),
-          network: { needs: isPod ? needs : [], peers, id: NETWORK_ID },
+          network: { needs: isPod ? needs : [], peers, id: NETWORK_ID, coversIpv6: true },
         }),
       ),
     );
@@ -341,11 +350,4 @@ export class ComposeBackend implements NodeBackend {
     await this.#serviceFaults.close();
     await this.#project.remove();
   }
-}
-
-/** The packet filter matches IPv4 addresses, so traffic over IPv6 would survive a partition. */
-function checkPartitionable({ needs }: BackendSpec, { model: { networks = {} } }: Stack): void {
-  const name = Object.keys(networks).find((key) => networks[key]?.enable_ipv6 === true);
-  if (name !== undefined && needs.some((need) => need.startsWith('net.')))
-    throw unsupported(`network "${name}" enables IPv6, and network faults cover only IPv4`);
 }

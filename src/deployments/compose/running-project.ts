@@ -239,10 +239,11 @@ export class RunningProject {
     return this.#parts.engine.getContainer(containerName(this.#name, id));
   }
 
-  async addressesOf(pod: NodeId): Promise<Addresses> {
+  /** What the engine has assigned, which the file need not declare. */
+  async addressesOf(pod: NodeId, field: 'IPAddress' | 'GlobalIPv6Address' = 'IPAddress'): Promise<Addresses> {
     const { Networks } = (await this.container(sidecarOf(pod)).inspect()).NetworkSettings;
     return new Map(
-      Object.entries(Networks).flatMap(([name, { IPAddress }]) => (IPAddress ? [[name, IPAddress]] : [])),
+      Object.entries(Networks).flatMap(([name, each]) => (each[field] ? [[name, each[field]]] : [])),
     );
   }
 

@@ -25,6 +25,8 @@ export async function createNetwork(engine: Engine, run: string, labels: Labels)
         Driver: 'bridge',
         Options: { 'com.docker.network.bridge.name': `fl-${run}` },
         Internal: true,
+        // An engine may enable IPv6 by default, and the nodes could then talk past every network fault.
+        EnableIPv6: false,
         IPAM: { Config: [{ Subnet: `${subnet}.0/24`, Gateway: `${subnet}.${GATEWAY}` }] },
       });
     } catch (error) {

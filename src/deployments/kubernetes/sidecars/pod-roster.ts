@@ -3,7 +3,7 @@
  * the addresses of the other nodes. A pod's own containers start only once the pod is fenced, and every
  * agent knows it.
  */
-import { isIPv4 } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import { CLIENTS } from '../../../core/cluster.ts';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
@@ -137,7 +137,7 @@ export class PodRoster {
     const needs = jobOf(link.pod) === undefined ? this.#options.needs : [];
     if (filtersPackets(needs)) checkIpv4(link.pod);
     await link.connect();
-    const network = { needs, peers: {}, id: NETWORK_ID, isPod: true };
+    const network = { needs, peers: {}, id: NETWORK_ID, isPod: true, coversIpv6: true };
     if ((await link.call('prepare', { outputDirectory: OUTPUT_DIRECTORY, network })) === undefined) return;
     void link.lastCounts().then((counts) => this.#retain(member.adopted, counts));
     if (!(await this.#fence(member))) return;
@@ -212,8 +212,9 @@ export class PodRoster {
       ...members.sort((a, b) => rank(a) - rank(b)).map(({ link, node }) => [link.pod, node] as const),
       [relay, CLIENTS] as const,
     ];
-    const all = claims.map(([pod, owner]) => [pod?.status?.podIP ?? '', owner] as const);
-    return new Map(all.filter(([address]) => isIPv4(address)));
+    return new Map(
+      claims.flatMap(([pod, owner]) => addressesOfPod(pod).map((each) => [each, owner] as const)),
+    );
   }
 
   /** Every node is listed, because a pod may still have flows of its previous node when it gets the list. */
@@ -236,6 +237,12 @@ export class PodRoster {
 
 function sourceName({ node, link: { pod } }: Member): string {
   return node ?? jobOf(pod) ?? pod.metadata.name;
+}
+
+/** A pod of a dual-stack cluster has an address of each family. */
+function addressesOfPod(pod: Pod | undefined): string[] {
+  const { podIP, podIPs = [] } = pod?.status ?? {};
+  return [podIP ?? '', ...podIPs.map(({ ip }) => ip)].filter((address) => isIP(address) !== 0);
 }
 
 function hasSidecar({ spec }: Pod): boolean {

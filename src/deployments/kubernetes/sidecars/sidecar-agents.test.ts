@@ -121,6 +121,12 @@ describe('a new pod', () => {
     expect(peersOf('b-2')).toEqual({ a: ['10.0.0.1'], b: [], c: [], [CLIENTS]: ['10.0.0.9'] });
   });
 
+  it('learns both addresses of a dual-stack peer', async () => {
+    const podIPs = [{ ip: '10.0.0.1' }, { ip: 'fd00::1' }];
+    await change('a-1', { status: { ...pods.get('a-1').status, podIPs } });
+    expect(peersOf('b-1').a).toEqual(['10.0.0.1', 'fd00::1']);
+  });
+
   it('gets a fault that began while its node had no pod', async () => {
     await agents.faults.net.cut([{ from: 'a', to: 'c' }]);
     expect(await agents.kill('c')).toBeNull();
@@ -229,6 +235,6 @@ describe('the run fails', () => {
   it('if network faults would miss a pod with an IPv6 address', async () => {
     await start('c-1', 'c', 'fd00::3');
     expect(failures.splice(0)).toMatchObject([{ code: 'no-capability' }]);
-    expect(peersOf('a-1').c).toEqual([]);
+    expect(peersOf('a-1').c).toEqual(['fd00::3']);
   });
 });

@@ -14,19 +14,24 @@ const SOCKETS_PER_COMMAND = 100;
 export class Blackout {
   readonly #traffic: Traffic;
   readonly #rules: RuleSet;
+  readonly #ipv6Rules: RuleSet;
   /** Set during a blackout: the connections that were open when it began. */
   #connections: ReadonlySet<string> | undefined;
 
   constructor(traffic: Traffic, owner: RuleOwner) {
     this.#traffic = traffic;
     this.#rules = new RuleSet('power', owner);
+    this.#ipv6Rules = new RuleSet('power', owner, 6);
   }
 
   /** Call it before the node is killed. */
   async begin(): Promise<void> {
     if (this.#connections !== undefined) return;
     const flows = this.#traffic.allFlows;
-    await this.#rules.replace(this.#traffic.rules(flows.map((flow) => ({ flow, action: '-j DROP' }))));
+    const drops = flows.map((flow) => ({ flow, action: '-j DROP' }));
+    // A machine without ip6tables must fail before it has any rule, because no `end` follows a failure.
+    await this.#ipv6Rules.replace(this.#traffic.ipv6Rules(drops));
+    await this.#rules.replace(this.#traffic.rules(drops));
     const own = (await readSockets()).sockets.filter((socket) =>
       flows.some((flow) => this.#traffic.includes(flow, socket, socket.isAccepted)),
     );
@@ -40,12 +45,12 @@ export class Blackout {
     const { sockets } = await readSockets();
     const closed = sockets.filter((socket) => socket.state === 'closing' && connections.has(keyOf(socket)));
     while (closed.length > 0) await destroy(closed.splice(0, SOCKETS_PER_COMMAND));
-    await this.#rules.replace(NO_RULES);
+    await Promise.all([this.#rules.replace(NO_RULES), this.#ipv6Rules.replace(NO_RULES)]);
     this.#connections = undefined;
   }
 
-  remove(): Promise<void> {
-    return this.#rules.remove();
+  async remove(): Promise<void> {
+    await Promise.all([this.#rules.remove(), this.#ipv6Rules.remove()]);
   }
 }
 

@@ -18,6 +18,7 @@ const SILENT_DROP = '-j NFQUEUE --queue-num 65535';
 export class Firewall {
   readonly #traffic: Traffic;
   readonly #rules: RuleSet;
+  readonly #ipv6Rules: RuleSet;
   readonly #envPort: number | undefined;
   readonly #cut = new Map<string, Flow>();
   /** The packets that replaced rules have dropped. */
@@ -27,12 +28,15 @@ export class Firewall {
   constructor(traffic: Traffic, owner: RuleOwner, envPort: number | undefined) {
     this.#traffic = traffic;
     this.#rules = new RuleSet('cut', owner);
+    this.#ipv6Rules = new RuleSet('cut', owner, 6);
     this.#envPort = envPort;
   }
 
   /** Fails if the machine has no iptables, or does not permit it. */
   async prepare(): Promise<void> {
     await this.#rules.replace({ in: ['-j RETURN'], out: [] });
+    const drops = this.#traffic.allFlows.map((flow) => ({ flow, action: '-j DROP' }));
+    await this.#ipv6Rules.probe(this.#traffic.ipv6Rules(drops));
     if (!this.#traffic.isPod) return;
     this.#outgoingDrop = await this.#rules.probe({ in: [], out: [SILENT_DROP] }).then(
       () => SILENT_DROP,
@@ -61,7 +65,7 @@ export class Firewall {
   async mend(): Promise<number> {
     if (this.#cut.size > 0) {
       await this.#count();
-      await this.#rules.replace(NO_RULES);
+      await Promise.all([this.#rules.replace(NO_RULES), this.#ipv6Rules.replace(NO_RULES)]);
       this.#cut.clear();
     }
     const dropped = this.#dropped;
@@ -69,8 +73,8 @@ export class Firewall {
     return dropped;
   }
 
-  remove(): Promise<void> {
-    return this.#rules.remove();
+  async remove(): Promise<void> {
+    await Promise.all([this.#rules.remove(), this.#ipv6Rules.remove()]);
   }
 
   #add(flows: readonly Flow[]): void {
@@ -79,17 +83,19 @@ export class Firewall {
         this.#cut.set(JSON.stringify(flow), flow);
   }
 
-  #writeRules(): Promise<void> {
+  async #writeRules(): Promise<void> {
     const replies = this.#envPort === undefined ? [] : [`-p tcp --sport ${this.#envPort} -j RETURN`];
     const actions = { in: '-j DROP', out: this.#outgoingDrop };
-    const rules = this.#traffic.rules(
-      [...this.#cut.values()].map((flow) => ({ flow, action: actions[flow.direction] })),
-    );
-    return this.#rules.replace({ ...rules, in: [...replies, ...rules.in] });
+    const drops = [...this.#cut.values()].map((flow) => ({ flow, action: actions[flow.direction] }));
+    const rules = this.#traffic.rules(drops);
+    await Promise.all([
+      this.#rules.replace({ ...rules, in: [...replies, ...rules.in] }),
+      this.#ipv6Rules.replace(this.#traffic.ipv6Rules(drops)),
+    ]);
   }
 
   async #count(): Promise<void> {
-    const { DROP = 0, NFQUEUE = 0 } = await this.#rules.counters();
-    this.#dropped += DROP + NFQUEUE;
+    const counters = await Promise.all([this.#rules.counters(), this.#ipv6Rules.counters()]);
+    for (const { DROP = 0, NFQUEUE = 0 } of counters) this.#dropped += DROP + NFQUEUE;
   }
 }

@@ -33,6 +33,20 @@ describe('on a host with SSH on port 2222', () => {
   });
 });
 
+it('keeps the IPv6 addresses of peers out of the rules for IPv4, and spares neighbor discovery', () => {
+  const peers = { a: ['10.0.0.1', 'fd00::1'], b: ['10.0.0.2'] };
+  const traffic = new Traffic({ needs: [], id: 1, peers, coversIpv6: true, isPod: true });
+  const cut = (peer) => [{ flow: { peer, direction: 'in' }, action: '-j DROP' }];
+  expect(traffic.peers).toEqual({ a: ['10.0.0.1'], b: ['10.0.0.2'] });
+  expect(traffic.rules(cut('a'))).toEqual({ in: ['! -i lo -s 10.0.0.1  -j DROP'], out: [] });
+  expect(traffic.ipv6Rules(cut('a')).in).toEqual([
+    expect.stringMatching(/neighbor-solicitation -j RETURN/),
+    expect.stringMatching(/neighbor-advertisement -j RETURN/),
+    '! -i lo -s fd00::1  -j DROP',
+  ]);
+  expect(traffic.ipv6Rules(cut('b'))).toEqual({ in: [], out: [] });
+});
+
 it('a slow link adds its delay to the transmission time, keeps the order, and is flushed', () => {
   vi.useFakeTimers();
   const link = new SlowLink({ delayMs: 2000, bytesPerSecond: 1000 });

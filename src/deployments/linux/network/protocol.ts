@@ -12,7 +12,16 @@ export const NETWORK_CAPABILITIES: readonly Capability[] = [
   'net.ports',
 ];
 
-/** The IPv4 addresses of the other nodes. */
+/** The faults that act on single packets or connections between nodes, and only on those of IPv4. */
+export const IPV4_CAPABILITIES: readonly Capability[] = [
+  'net.shape',
+  'net.reset',
+  'net.drop',
+  'net.steps',
+  'net.proxy',
+];
+
+/** The addresses of the other nodes. They are of IPv4, unless `NetworkSetup.coversIpv6` is set. */
 export type Peers = Readonly<Record<NodeId, readonly string[]>>;
 
 export interface NetworkSetup {
@@ -29,6 +38,11 @@ export interface NetworkSetup {
    * be opened to a Service's address, so only the end that has accepted it is sure to see its peer's address.
    */
   readonly isPod?: boolean;
+  /**
+   * Set in a sidecar, whose rules vanish with its network namespace. Partitions and power failures then also
+   * cover the IPv6 addresses among the peers. The other faults parse IPv4 packets, and ignore those addresses.
+   */
+  readonly coversIpv6?: boolean;
 }
 
 export type Direction = 'in' | 'out';

@@ -22,10 +22,12 @@ export interface RuleOwner {
 export class RuleSet {
   readonly #purpose: keyof typeof PLACEMENTS;
   readonly #owner: RuleOwner;
+  readonly #program: 'iptables' | 'ip6tables';
   readonly #created = new Set<Direction>();
   #isEmpty = true;
 
-  constructor(purpose: keyof typeof PLACEMENTS, owner: RuleOwner) {
+  constructor(purpose: keyof typeof PLACEMENTS, owner: RuleOwner, ipVersion: 4 | 6 = 4) {
+    this.#program = ipVersion === 4 ? 'iptables' : 'ip6tables';
     this.#purpose = purpose;
     this.#owner = owner;
   }
@@ -59,7 +61,7 @@ export class RuleSet {
     const counts: Record<string, number> = {};
     for (const direction of this.#isEmpty ? [] : this.#created) {
       const list = ['-t', PLACEMENTS[this.#purpose].table, '-L', this.#chain(direction), '-v', '-x', '-n'];
-      const listing = await runCommand(['iptables', '-w', '10', ...list]);
+      const listing = await runCommand([this.#program, '-w', '10', ...list]);
       // Each rule is listed as `PACKETS BYTES TARGET …`.
       for (const [, packets, target] of listing.matchAll(/^\s*(\d+)\s+\d+\s+(\S+)/gm))
         counts[target!] = (counts[target!] ?? 0) + Number(packets);
@@ -84,6 +86,6 @@ export class RuleSet {
 
   async #restore(lines: readonly string[]): Promise<void> {
     const input = `*${PLACEMENTS[this.#purpose].table}\n${lines.join('\n')}\nCOMMIT\n`;
-    await runCommand(['iptables-restore', '-w', '10', '--noflush'], { input });
+    await runCommand([`${this.#program}-restore`, '-w', '10', '--noflush'], { input });
   }
 }
