@@ -1,6 +1,7 @@
 /**
- * Says whether a valid burst could have found a race. Take a server that needs 8 s for each request: its burst
- * ends at the time limit with little more than creates, and is valid although no two writes have conflicted.
+ * Says whether a valid burst could have found a race. Take a server that completes two requests a second:
+ * its burst ends at the time limit with little more than creates, and is valid although no two writes have
+ * conflicted.
  */
 import { isBurst } from '../../core/burst.ts';
 import { singleRunWarnings } from '../../core/verdict/warnings.ts';

@@ -4,9 +4,10 @@
  */
 import { isIdentifier, type Token } from './tokens.ts';
 
-/** The words that precede such a name. Those of `EXECUTE` do not, because its name alone says what it runs. */
-const BEFORE_NAME =
-  /^(SAVEPOINT|RELEASE( SAVEPOINT)?|ROLLBACK( WORK| TRANSACTION)? TO( SAVEPOINT)?|DECLARE|CLOSE|PREPARE|DEALLOCATE( PREPARE)?|DROP PREPARE)(?= )/;
+const SAVEPOINT_VERBS = 'SAVEPOINT|RELEASE( SAVEPOINT)?|ROLLBACK( WORK| TRANSACTION)? TO( SAVEPOINT)?';
+/** `EXECUTE` keeps its name, which alone says what the statement runs. */
+const STATEMENT_VERBS = 'PREPARE|DEALLOCATE( PREPARE)?|DROP PREPARE';
+const BEFORE_NAME = new RegExp(`^(${SAVEPOINT_VERBS}|${STATEMENT_VERBS}|DECLARE|CLOSE)(?= )`);
 const LEADING_WORDS_MAX = 5;
 /** These keywords take the place of a name, as in `CLOSE ALL` and `PREPARE TRANSACTION`. */
 const NOT_NAMES: readonly string[] = ['ALL', 'TRANSACTION'];

@@ -2,7 +2,7 @@
  * Lists the distinct steps of a run, and observes which of them recur. A decoder cannot tell a value from a
  * name in every request, so a service may produce new steps for ever:
  *
- *   POST /users/ann-lee/orders   COMMIT   POST /users/bo-chen/orders   COMMIT   POST /users/cy-diaz/orders   …
+ *   POST /users/ann-lee/orders   COMMIT   POST /users/bo-chen/orders   COMMIT   …
  *
  * A fault that waits for the request of ann-lee waits in vain, so that step is *transient*, and `COMMIT` is
  * not. Because new names keep differing in the same word, the list also gets the *pattern*

@@ -40,7 +40,7 @@ export interface NetworkSetup {
   readonly isPod?: boolean;
   /**
    * Set in a sidecar, whose rules vanish with its network namespace. Partitions and power failures then also
-   * cover the IPv6 addresses among the peers. The other faults parse IPv4 packets, and ignore those addresses.
+   * cover the IPv6 addresses among the peers. The other faults parse IPv4 packets, and ignore them.
    */
   readonly coversIpv6?: boolean;
 }
