@@ -584,6 +584,7 @@ describe('a single object is no collection', () => {
   it.each([
     ['a recording', recording('/me', ME)],
     ['a recording with an envelope and a list', recording('/preferences', { data: { ...ME, roles: [] } })],
+    ['a recording without an id', recording('/options', { bio: 'Editor', plugins: [] })],
     ['a document with a path below it', openApi({ '/settings': single, '/settings/{key}': { get: {} } })],
     [
       'a document with a collection beside it',

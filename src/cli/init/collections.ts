@@ -227,8 +227,10 @@ function isSingleObject(response: Schema, input: Schema): boolean {
   const inItems = Math.max(0, ...lists.map(({ items }) => sharedFields(items, input)));
   return parts.some((part) => {
     const shared = sharedFields(part, input);
-    const evidence = shared + Number([...part.properties.keys()].some((name) => idRank(name) === 1));
-    return shared > inItems && (lists.length === 0 || evidence > 1);
+    const hasId = [...part.properties.keys()].some((name) => idRank(name) === 1);
+    const hasAll = shared > 0 && shared === input.properties.size;
+    if (shared <= inItems) return hasAll && hasId;
+    return lists.length === 0 || hasAll || hasId || shared > 1;
   });
 }
 

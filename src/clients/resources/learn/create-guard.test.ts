@@ -89,6 +89,23 @@ describe('a path that returns one object gets no write', () => {
   });
 });
 
+it.each([
+  [{ title: 'Site', logo: null }],
+  [{ title: 'Site', plugins: [] }],
+  [{ id: 1, title: 'Site', menus: [{ id: 2, title: 'Home' }] }],
+])('writes nothing to the settings %j', async (body) => {
+  const { problem } = await checked({ '/settings': { title: 'a' } }, () => [200, body]);
+  expect(problem).toContain('nothing was written');
+});
+
+it('names a single object that it took for the envelope of a list', async () => {
+  const settings = { title: 'Site', plugins: [] };
+  const respond = ({ url, body }) =>
+    url.pathname === '/setup' ? [200, Object.assign(settings, body)] : [404];
+  const { problem } = await checked({ '/setup': { title: 'a', motto: 'b' } }, respond);
+  expect(problem).toMatch(/overwritten the single object of \/setup.*title: "Site"/s);
+});
+
 describe('a server that replaces the record with the same currency', () => {
   it('gets one create with the value that the user wrote, and no delete', async () => {
     const given = { id: 'id', delete: 'DELETE /rates/{id}' };

@@ -12,7 +12,7 @@ import type { ResourceAttempt } from '../resource.ts';
 import { collectionPath, itemPaths, parseCollection } from './conventions.ts';
 import { ExistingRecords, fieldName, hasValue } from './existing-records.ts';
 import { hasDistinctIds, type IdSource, idFrom, markPlaces, type Pair, replacedId } from './identity.ts';
-import { dotted, type Leaf, leavesIn, partAt, ranked } from './json-search.ts';
+import { dotted, type Leaf, leavesIn, type Path, partAt, ranked } from './json-search.ts';
 import { DoesNotFit, type Lab, lastResponse, type Specimen } from './lab.ts';
 import { isSentId } from './sent-ids.ts';
 
@@ -217,15 +217,16 @@ export class CreateGuard {
       changed.find(hasId) ??
       changed.find((each) => values.length === 0 || matches(each) > 0) ??
       changed[0];
+    // A single object may look like the envelope of a list.
+    const single = await this.#ownObject(specimens);
     const knownId = record === undefined ? id : (existing.idOf(record) ?? id);
     const some = values.length > 1 ? 'some of ' : '';
-    const name =
-      knownId === undefined && values.length > 0 && `the record with ${some}${this.#listed(values)}`;
-    // A single object may look like the envelope of an empty list.
-    const before = record ?? (existing.records?.length ? undefined : await this.#ownObject(specimens));
+    let name = this.#named(knownId);
+    if (knownId === undefined && values.length > 0) name = `the record with ${some}${this.#listed(values)}`;
+    if (single !== undefined) name = 'the single object';
     const lines = [
-      `${evidence}, so the check stopped. It may have overwritten ${name || this.#named(knownId)} of ${this.#lab.name}.`,
-      ...this.#contentLines(before),
+      `${evidence}, so the check stopped. It may have overwritten ${name} of ${this.#lab.name}.`,
+      ...this.#contentLines(single ?? record),
       `The check has deleted nothing, so its own records remain. ${ADVICE}`,
     ];
     const creations = specimens.map(({ creation }) => creation);
@@ -237,10 +238,13 @@ export class CreateGuard {
   async #ownObject(specimens: readonly Specimen[]): Promise<unknown> {
     const lab = this.#lab;
     const { own } = this.#existing;
-    if (own === undefined) return undefined;
+    if (own === undefined || !isObject(own.body)) return undefined;
     const now = lastResponse(await lab.query('list', undefined, { list: own.steps }))?.body;
     const places = specimens.flatMap((each) => [...markPlaces(lab, now, each).values()]);
-    return places.some((path) => path.every((name) => typeof name === 'string')) ? own.body : undefined;
+    // The key of a map by id is a text too, so the place must be outside the records.
+    const isOutside = (path: Path): boolean =>
+      path.every((name) => typeof name === 'string') && !this.#existing.isInRecords(path);
+    return places.some(isOutside) ? own.body : undefined;
   }
 
   /** The fields that a create writes come first, because those are the ones to restore. */

@@ -16,7 +16,7 @@ import { idRank } from './conventions.ts';
 import { listCandidates } from './identity.ts';
 import { inheritedHeaders, writeIndex } from './item-writes.ts';
 import { type Leaf, leavesIn, type Path, ranked } from './json-search.ts';
-import { extended, type Lab, lastResponse } from './lab.ts';
+import { DoesNotFit, extended, type Lab, lastResponse } from './lab.ts';
 import { resultAt } from './layout.ts';
 import { pagingCandidates } from './pagination.ts';
 
@@ -29,6 +29,8 @@ interface Rows {
 }
 
 const ENVELOPE_DEPTH_MAX = 3;
+/** An envelope has a status and a few counts beside its list. */
+const ENVELOPE_FIELDS_MAX = 10;
 
 export class ExistingRecords {
   /** Undefined if no list was found. */
@@ -94,9 +96,20 @@ export class ExistingRecords {
   /** The records that the list does not show now as it did before. */
   async changed(): Promise<Row[]> {
     if (this.#list === undefined) return [];
-    const now = this.#rowsOf(await this.#lab.query('list', undefined, { list: this.#list.steps }));
+    // A system that has become unavailable must not keep the check from reporting an overwrite.
+    const list = await this.#lab
+      .query('list', undefined, { list: this.#list.steps })
+      .catch((error: unknown) => {
+        if (!(error instanceof DoesNotFit)) throw error;
+      });
+    const now = list ? this.#rowsOf(list) : undefined;
     const unchanged = new Map(now?.rows.map((each) => [this.#identity(each), each]));
     return this.records!.filter((each) => !isDeepStrictEqual(each, unchanged.get(this.#identity(each))));
+  }
+
+  /** Whether a place in the list's response is inside one of its records. */
+  isInRecords(place: Path): boolean {
+    return Boolean(this.records?.length) && this.#list!.path.every((name, i) => place[i] === name);
   }
 
   /** The id of a record. Before the check has learned its path, a conventional name stands in. */
@@ -163,9 +176,11 @@ export class ExistingRecords {
     const shared = this.#sharedFields(outside);
     const inItems = Math.max(0, ...lists.map(({ rows }) => this.#sharedFields(leavesIn(rows.slice(0, 3)))));
     const hasId = outside.some(({ path }) => path.length <= 2 && idRank(fieldName(path)) === 1);
-    // An envelope such as `{ message: 'ok', data: [] }` may share one name with the example by chance.
-    const evidence = shared + Number(hasId);
-    return lists.length === 0 ? evidence > 0 : evidence > 1 && shared > inItems;
+    if (lists.length === 0) return shared > 0 || hasId;
+    // An envelope such as `{ status: 'ok', data: [] }` may share one of several names with the example.
+    const hasAll = shared === this.#sharedFields(leavesIn(this.#lab.given.example));
+    if (shared <= inItems) return hasAll && hasId;
+    return hasAll || hasId || shared > 1 || outside.length > ENVELOPE_FIELDS_MAX;
   }
 }
 
