@@ -54,10 +54,17 @@ function unwrittenValue({ culprit, accesses, rejected, rules }: Failure): Diagno
   return { type: 'rejected-write-applied', form: 'rejected', culprit, against, field: fit(against)[0]! };
 }
 
+/** A conditional update without an end was rejected, though a first copy of it may have taken effect. */
+function isWinner({ ifMatch, end }: Access): boolean {
+  return ifMatch !== undefined && end !== NEVER;
+}
+
 function wrongWinner(failure: Failure): Diagnosis | undefined {
   const { culprit, accesses, rules } = failure;
   if (culprit.ifMatch === undefined) return undefined;
-  const rival = accesses.find((each) => each !== culprit && sameValue(each.ifMatch, culprit.ifMatch));
+  const rival = accesses.find(
+    (each) => each !== culprit && isWinner(each) && sameValue(each.ifMatch, culprit.ifMatch),
+  );
   if (rival !== undefined) return { type: 'two-if-match-winners', form: 'winners', culprit, against: rival };
   const mayLag = lagTest(accesses, rules);
   for (const field in culprit.ifMatch.fields) {
@@ -73,7 +80,7 @@ function wrongWinner(failure: Failure): Diagnosis | undefined {
  * illegal. The winners are to blame if that observation is legal without their condition.
  */
 function earlierWinners({ culprit, accesses, rules }: Failure): Diagnosis | undefined {
-  const conditional = accesses.filter(({ ifMatch, op }) => ifMatch !== undefined && op < culprit.end);
+  const conditional = accesses.filter((each) => isWinner(each) && each.op < culprit.end);
   for (const first of conditional) {
     const winners = conditional.filter(({ ifMatch }) => sameValue(ifMatch, first.ifMatch));
     if (winners.length < 2 || winners[0] !== first) continue;

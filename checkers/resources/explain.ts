@@ -252,6 +252,12 @@ function stepSentence(history: History, row: WitnessRow, clock: (index: number) 
   if (kind === 'read' || kind === 'list' || kind === 'miss')
     return `${subject} ${row.fields === null ? 'did not find' : 'returned'} ${record}.`;
   const sent = values ? `sent ${values}` : 'was sent';
+  const required = (end < 0 ? undefined : (history.valueAt(end) as Pick<Access, 'ifMatch'> | null))?.ifMatch;
+  if (required && history.errorAt(end) === 'ambiguous-rejection')
+    return (
+      `${subject} ${sent}, and was rejected; a copy that a proxy sent earlier can have taken effect, ` +
+      `but only on version ${required.version}.`
+    );
   if (outcome === 'info') return `${subject} ${sent}; its outcome is unknown.`;
   if (outcome === 'fail') return `${subject} ${sent}, and failed with ${history.errorAt(end) ?? 'an error'}.`;
   if (kind !== 'update') return `${subject} ${kind === 'create' ? 'made' : 'removed'} ${record}.`;

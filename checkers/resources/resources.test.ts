@@ -46,6 +46,13 @@ describe('a rejection that a repeat of the request can explain', () => {
     ['a later delete excuses no loss', [create(), read(null), gone(remove())]],
     ['the condition still holds', [create(), read(note(1)), update({ title: 2 }), loser, read(note(5, 1))]],
   ])('%s', (_, script) => expect(check(script).valid).toBe(false));
+
+  it('a witness shows the condition of the rejected update, and does not call it a winner', () => {
+    const winner = updateIf(note(1), { text: 2 });
+    const result = check([create(), read(note(1)), [loser, winner], read(note(5, 2))]);
+    expect(types(result)).toEqual(['inconsistent-record']);
+    expect(result.anomalies[0]!.steps!.join()).toContain('but only on version "v1"');
+  });
 });
 
 describe('anomalies', () => {
