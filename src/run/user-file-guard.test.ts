@@ -287,7 +287,7 @@ describe('a project with more than the guard can hold', () => {
     expect([text, copiesIn(text)]).toEqual([expect.stringMatching(start), ['mine']]);
   });
 
-  it.each(['server {dir}/out/z', '{"db":"out/z"}', 'DB=sqlite:out/z?mode=rw'])(
+  it.each(['server {dir}/out/z', '{"db":"sqlite:out/z?mode=rw"}'])(
     'watches and copies the file of %s first',
     async (run) => {
       crowd((i) => `out/${i}`, 2100, 40_000);
@@ -311,4 +311,10 @@ it('watches what a symbolic link leads to, and a path with a space', async () =>
     'mine',
     'mine',
   ]);
+});
+
+it('lets mayChange name a symbolic link', async () => {
+  write(['../shared/db'], 'mine');
+  fs.symlinkSync('../shared', at('link'));
+  expect(await told(() => write(['link/db'], ''), backupOf({ mayChange: ['link'] }))).toBe('');
 });

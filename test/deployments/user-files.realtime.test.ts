@@ -6,6 +6,7 @@ import docker from '../../src/deployments/docker.ts';
 import netns from '../../src/deployments/netns.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { nightly } from '../tiers.ts';
+import { titled } from '../titled.ts';
 
 const SERVER = `
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -23,7 +24,6 @@ const OPTIONS = '-t 0.6 --rate 50 --recovery 0.5 --seed 1 --no-report';
 const project = (target: string, others = {}) =>
   new InProcessUser({ 'target.yaml': target, 'server.mjs': SERVER, 'db.txt': ' ', ...others });
 const [noNetns, noEngine] = [(await netns.available()).reason, (await docker.available()).reason];
-const titled = (name: string, reason?: string) => (reason ? `${name} (NOT TESTED, ${reason})` : name);
 
 // The copies of changed files outlive a run.
 beforeEach(() => {

@@ -10,7 +10,7 @@ import { missingPrograms } from '../../runtimes/host-programs.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { isBuildOutput, isSkipped, namesIn, statsOf } from './file-listing.ts';
 import { type Mount, OverlayNamespace } from './overlay-namespace.ts';
-import { contains, realPath, shownPaths, type UserFiles, unwatchedLines } from './user-files.ts';
+import { contains, realPath, shownPaths, type UserFiles, unwatchedLines, WAL_SUFFIX } from './user-files.ts';
 import { writeBack } from './write-back.ts';
 
 /** An SQLite database is complete only with these files. */
@@ -72,8 +72,8 @@ export class PrivateView {
   /** A mount of the real path would keep a program from creating, renaming or deleting it. */
   #writeAllowedFiles(): void {
     const { root, changes } = this.#namespace;
-    const paths = this.#files.allowed
-      .flatMap((each) => DATABASE_SUFFIXES.map((suffix) => realPath(each) + suffix))
+    const paths = [...new Set(this.#files.allowed.map(realPath))]
+      .flatMap((each) => DATABASE_SUFFIXES.map((suffix) => each + suffix))
       .filter((each) => changes.some(({ directory }) => contains(directory, each)));
     try {
       writeBack({ root, sinceMs: this.#sinceMs }, paths);
@@ -86,15 +86,15 @@ export class PrivateView {
     const { onNote, series } = this.#spec;
     const files = this.#files;
     if (onNote === undefined) return;
-    const [real, allowed] = [realPath(files.directory), files.allowed.map(realPath)];
+    const real = realPath(files.directory);
     const written = this.#namespace.changes
       .flatMap(({ directory, upper }) => this.#writtenFiles(directory, upper))
-      .filter((file) => !allowed.some((each) => contains(each, file.replace(/-journal$/, ''))))
       .map((file) => (contains(real, file) ? path.join(files.directory, path.relative(real, file)) : file))
-      .filter((file) => files.matters(file) && !files.isLogOrCache(file));
+      .filter((file) => files.matters(file) && !files.isLogOrCache(file))
+      .map((file) => file.replace(WAL_SUFFIX, ''));
     if (written.length === 0) return;
     const lines = [
-      `the run wrote to a private copy of ${shownPaths(written)}; your own files are unchanged`,
+      `the run wrote to a private copy of ${shownPaths([...new Set(written)])}; your own files are unchanged`,
       'Disk faults and wipes reach only {data}, so keep the data of a server there. To keep an output, list it under "mayChange".',
     ];
     await oncePerSeries(series, ['discarded files', real], async () => onNote(lines.join('\n')));

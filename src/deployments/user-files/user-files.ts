@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { ResolvedTarget } from '../../clients/resolve-target.ts';
 import { globalValue } from '../../clients/template.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { ENTRIES_MAX, Listing, statsOf } from './file-listing.ts';
+import { ENTRIES_MAX, isSkipped, Listing, statsOf } from './file-listing.ts';
 
 /** A log grows just as an append-only database does, so only its name can tell them apart. */
 const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
@@ -19,7 +19,7 @@ export const WAL_SUFFIX = /-wal$/;
 
 export class UserFiles {
   readonly directory: string;
-  /** The paths of `mayChange`. */
+  /** The paths of `mayChange`, and those that they link to. */
   readonly allowed: readonly string[];
   /** The paths that the target starts with `{dir}`, and the existing ones that it mentions otherwise. */
   readonly mentioned: readonly string[];
@@ -55,12 +55,12 @@ export class UserFiles {
         .map(([word, name]) => (name === undefined ? word : `./${name}`))
         .filter((name) => !name.split('/').includes('node_modules'));
     // An absolute word outside the directory is more likely a program, or the path of a request.
-    const words = [...found(NAMED_TEXT), ...found(WORD)]
+    const words = [...found(NAMED_TEXT), ...found(WORD).filter((word) => !isSkipped(word))]
       .filter((word) => !path.isAbsolute(word) || contains(directory, word))
       .map(located)
       .filter((each) => !contains(each, directory) && statsOf(each) !== undefined);
     this.directory = directory;
-    this.allowed = mayChange.map(located);
+    this.allowed = [...new Set(mayChange.map(located).flatMap((each) => [each, realPath(each)]))];
     this.#named = found(NAMED_PATH).map(located);
     this.mentioned = [...new Set([...this.#named, ...words])].sort();
     const beside = [...this.mentioned, ...otherDirectories].filter((each) => !contains(directory, each));
@@ -97,7 +97,7 @@ export class UserFiles {
 
   /** Whether a change of this file concerns the user. Even a read changes SQLite's shared memory. */
   matters(file: string): boolean {
-    const database = file.replace(WAL_SUFFIX, '');
+    const database = file.replace(/-(wal|journal)$/, '');
     const isAllowed = this.allowed.some((each) => contains(each, file) || each === database);
     if (isAllowed || file.endsWith('-shm')) return false;
     const stats = statsOf(file);
