@@ -25,7 +25,9 @@ import {
   seconds,
   TRAITS,
   TYPE,
+  warning,
   withExamined,
+  withWarnings,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { nothingExamined } from './lib/findings.ts';
@@ -42,9 +44,6 @@ const OPS_SHOWN_MAX = 3;
 const REMEDY =
   'If it is expected, return a known error code for it, or map it to one in `errors` of the target. ' +
   "For an error of unknown effect, such as HTTP 500, return { type: 'info', error: 'crash' }.";
-const MOSTLY_ERRORS =
-  'most operations ended with an error although no fault was active, so little was tested; ' +
-  'if the system is slow to start, pass --load-delay, and otherwise lower --rate';
 
 /** Options of `clientErrors`. */
 export interface ClientErrorsOptions {
@@ -184,16 +183,16 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
     stats,
   };
   const hasTestedLittle = isTolerated && errors > Math.max(TOLERATED.count, operations / 2);
-  const warnings = hasTestedLittle ? [MOSTLY_ERRORS] : [];
-  if (isTolerated && unexpected > 0)
-    warnings.push(
-      `${unexpected} of ${scope} ended with an unexpected error, ` +
-        // Without their ids, the warnings of a soak's seeds merge.
-        `most often: ${errorTemplate(unexpectedGroups[0]!.message)}; ` +
-        `to fail on any such error, pass --also-check ${NAME}`,
-    );
-  if (warnings.length === 0) return result;
-  return { ...result, stats: { ...stats, ...(hasTestedLittle && { hasMostlyErrors: true }) }, warnings };
+  const warnings = hasTestedLittle ? [warning('mostly-errors')] : [];
+  if (isTolerated && unexpected > 0) {
+    // Without their ids, the warnings of a soak's seeds merge.
+    const subject = errorTemplate(unexpectedGroups[0]!.message);
+    warnings.push(warning('unexpected-errors', { subject, count: unexpected, scope }));
+  }
+  return withWarnings(
+    hasTestedLittle ? { ...result, stats: { ...stats, hasMostlyErrors: true } } : result,
+    warnings,
+  );
 }
 
 function groupsText(groups: readonly Group[]): string {
@@ -211,14 +210,8 @@ function withEarlyErrors(result: CheckResult, groups: readonly Group[]): CheckRe
   const unexpected = groups.filter(({ isUnexpected }) => isUnexpected).sort((a, b) => b.count - a.count);
   if (unexpected.length === 0) return result;
   const functions = [...new Set(unexpected.flatMap(({ fs }) => fs))].sort().join(', ');
-  const warning =
-    `with no fault active, operations that overlapped the first success (${functions}) ended with errors, ` +
-    `which do not count because the system may have been warming up: ${groupsText(unexpected)}`;
-  return {
-    ...result,
-    summary: `after the first success, ${result.summary}`,
-    warnings: [...(result.warnings ?? []), warning],
-  };
+  const early = warning('early-errors', { subject: functions, errors: groupsText(unexpected) });
+  return withWarnings({ ...result, summary: `after the first success, ${result.summary}` }, [early]);
 }
 
 /** A result that the client fetches only in part is no error of the system, but it leaves data unchecked. */

@@ -24,6 +24,8 @@ import {
   type History,
   NONE,
   type NodeId,
+  warning,
+  withWarnings,
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
@@ -158,17 +160,9 @@ function checkReplacements(history: History, faults: readonly FaultRecord[], gra
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const unjudged =
     faults.filter((each) => each.effectCount > 0 && 'oldPods' in each.evidence).length - judged;
-  const warning =
-    `graceful-shutdown has not judged ${counted(unjudged, 'replacement')} of pods, which met another fault, hit ` +
-    "pods behind another Service, or left the clients' Service no ready pod; name one nemesis and its targets";
-  const summary = `${scope}; none was dropped`;
-  return validResult({
-    checker: NAME,
-    summary,
-    stats,
-    examined,
-    ...(judged > 0 && unjudged > 0 && { warnings: [warning] }),
-  });
+  const result = validResult({ checker: NAME, summary: `${scope}; none was dropped`, stats, examined });
+  const isPartial = judged > 0 && unjudged > 0;
+  return withWarnings(result, isPartial ? [warning('unchecked-replacements', { count: unjudged })] : []);
 }
 
 function explainDrops(history: History, { fault, requests, dropped }: Replacement) {

@@ -1,5 +1,6 @@
 /** Checks that every test command exited with code 0, and that enough of them ran to mean something. */
 import {
+  ADD_TEST_COMMAND,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -11,11 +12,13 @@ import {
   type Examined,
   type FaultRecord,
   type History,
-  LIVENESS_ONLY,
   type LogLine,
   parseAssertionLine,
   type TestCommand,
   TRAITS,
+  type Warning,
+  warning,
+  withWarnings,
 } from '../src/index.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from './lib/findings.ts';
 import { parseOptions } from './lib/options.ts';
@@ -23,13 +26,10 @@ import { counted, listed as inWords } from './lib/wording.ts';
 
 const NAME = 'test-commands';
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
-const ADD_COMMAND =
-  'add a test command, such as /opt/antithesis/test/v1/main/parallel_driver_NAME, to a service';
 const NOTHING_TESTED =
   'nothing was tested: the project has no test command, client, assertion, health check or open published ' +
-  `TCP port; to check its data, ${ADD_COMMAND}; to check that a service recovers, give it a \`healthcheck\`, ` +
+  `TCP port; to check its data, ${ADD_TEST_COMMAND}; to check that a service recovers, give it a \`healthcheck\`, ` +
   'or on Kubernetes a `readinessProbe`';
-const NO_DATA_CHECKED = `${LIVENESS_ONLY}, so wrong responses and lost data would go unnoticed; ${ADD_COMMAND}`;
 
 export function testCommands(): Checker {
   return {
@@ -67,7 +67,7 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
       services,
       reportsAssertions(logs),
       lateSetup(logs, effective[0]?.atMs, 'first fault'),
-      livenessWarning(history),
+      warning('liveness-only', { tcpOnlyPorts: probedPorts(history, 'tcpOnlyPorts') }),
     );
     const stats = { ...result.stats, probeCounts: countProbes(history) };
     return withUnreachablePorts({ ...result, stats }, history);
@@ -134,11 +134,9 @@ function checkExistingTests(executions: readonly Execution[], faults: readonly F
     const when = faults.length > 0 ? ' under faults' : '';
     const counting = failed.length > 0 ? ' (an "ok" operation only means that the tests ran)' : '';
     const summary = `${scope}: ${failed.length} failed${when}, and the tests pass at the end${counting}`;
-    const warnings = [
-      `no fault made ${name} fail; check that they use the run's nodes, and not a server of their own`,
-    ];
     const isUnaffected = faults.length > 0 && failed.length === 0;
-    return validResult({ checker: NAME, summary, stats, examined, ...(isUnaffected && { warnings }) });
+    const warnings = isUnaffected ? [warning('tests-unaffected', { subject: name })] : [];
+    return withWarnings(validResult({ checker: NAME, summary, stats, examined }), warnings);
   }
   const findings = new Findings();
   findings.add('command-failed', () => ({
@@ -224,7 +222,7 @@ function checkProbes(
   services: Probed,
   hasAssertions: boolean,
   lateReason: string | undefined,
-  warning: string,
+  livenessOnly: Warning,
 ): CheckResult {
   const where = (found: string | null) => [...services.keys()].filter((name) => services.get(name) === found);
   const [unseen, unchecked, finished] = [where(null), where('running'), where('finished')];
@@ -237,13 +235,13 @@ function checkProbes(
     ...(unchecked.length > 0 ? [`no health check or open published port in ${inWords(unchecked)}`] : []),
     ...(finished.length > 0 ? [`${inWords(finished)} ran to completion`] : []),
   ].join('; ');
-  return validResult({
+  const result = validResult({
     checker: NAME,
     summary,
-    ...(count > 0 && !hasAssertions && { warnings: [warning] }),
     stats: Object.fromEntries(services),
     examined: { count, unit: 'services', ifNone: NOTHING_TESTED, isSituational: true },
   });
+  return withWarnings(result, count > 0 && !hasAssertions ? [livenessOnly] : []);
 }
 
 /** The ports in this field of each service's latest successful probe, as `service:port`. */
@@ -260,19 +258,9 @@ function probedPorts(history: History, field: 'tcpOnlyPorts' | 'loopbackPorts'):
 /** The verdict stays, because such a port may be a debugger's. */
 function withUnreachablePorts(result: CheckResult, history: History): CheckResult {
   const ports = probedPorts(history, 'loopbackPorts');
-  if (ports.length === 0) return result;
-  const warning =
-    `nothing outside its container can reach ${inWords(ports)}, because the service listens only on ` +
-    'a loopback address; make it listen on 0.0.0.0';
-  return { ...result, warnings: [...(result.warnings ?? []), warning] };
-}
-
-function livenessWarning(history: History): string {
-  const ports = probedPorts(history, 'tcpOnlyPorts');
-  if (ports.length === 0) return NO_DATA_CHECKED;
-  return (
-    `${NO_DATA_CHECKED}; ${inWords(ports)} got only a TCP probe, which passes even if every request fails; ` +
-    'if a port serves HTTP, set `app_protocol: http` in its entry under `ports`'
+  return withWarnings(
+    result,
+    ports.length === 0 ? [] : [warning('loopback-ports', { subject: inWords(ports) })],
   );
 }
 

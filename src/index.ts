@@ -212,6 +212,7 @@ export {
 export { Liveness } from './core/liveness/liveness.ts';
 export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from './core/liveness/outages.ts';
 export { PERIOD_BEGINNINGS, type QuietPeriod, withoutAbandoned } from './core/liveness/periods.ts';
+export { slowRecoveryText } from './core/liveness/recovery-text.ts';
 export { type ClientRequest, isServed, rateLimiting, showsProgress } from './core/liveness/requests.ts';
 export { parseLogEvent } from './core/log-event.ts';
 export { CLIENT_LOG } from './core/log-line.ts';
@@ -350,7 +351,8 @@ export {
   type Verdict,
   type WitnessExchange,
 } from './core/verdict/verdict.ts';
-export { isLivenessOnly, LIVENESS_ONLY } from './core/verdict/warnings.ts';
+export { ADD_TEST_COMMAND } from './core/warnings/checker-rows.ts';
+export { isLivenessOnly, type Warning, warning, withWarnings } from './core/warnings/warning.ts';
 export { clipped, clippedToFit, counted, listed } from './core/wording.ts';
 export {
   defineWorkload,
@@ -446,7 +448,6 @@ export {
 export { FIGURES, METRICS } from './views/metrics.ts';
 export { type NodeSpan, nodeSpansOf } from './views/node-spans.ts';
 export { probesOf } from './views/probes.ts';
-export { slowRecoveryText, warningsBesideSlowRecovery } from './views/recovery.ts';
 export type {
   Cause,
   ChartFile,
@@ -472,6 +473,7 @@ export type {
   RunProgress,
   RunSummary,
 } from './views/run-summary.ts';
+export { warningsBesideSlowRecovery } from './views/run-warnings.ts';
 export type {
   Alarm,
   Difference,

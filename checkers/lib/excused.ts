@@ -3,7 +3,7 @@
  * otherwise be an anomaly. A valid result must say so if that applies to most of the history, and becomes
  * unknown if it applies to all of it, because the check could then not have failed.
  */
-import { type CheckResult, withExamined } from '../../src/index.ts';
+import { type CheckResult, warning, withExamined, withWarnings } from '../../src/index.ts';
 import { counted } from './wording.ts';
 
 export interface Excused {
@@ -31,7 +31,7 @@ export function withExcused(result: CheckResult, excuse: Excused): CheckResult {
       unit: result.examined?.unit ?? 'operations',
       ifNone: `${reason}, so nothing was verified; ${advice}`,
     });
-  return { ...result, warnings: [...(result.warnings ?? []), `${reason}; ${advice}`] };
+  return withWarnings(result, [warning('excused-operations', { subject: result.checker, reason, advice })]);
 }
 
 const SAMPLE_SIZE = 100;

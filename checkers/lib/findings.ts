@@ -9,7 +9,9 @@ import {
   type CheckResult,
   type Examined,
   TRAITS,
+  warning,
   withExamined,
+  withWarnings,
 } from '../../src/index.ts';
 import { counted } from './wording.ts';
 
@@ -133,8 +135,9 @@ export function unknownResult(checker: string, summary: string): CheckResult {
 export function withSkippedResponses(result: CheckResult, inputError: string | undefined): CheckResult {
   if (inputError === undefined) return result;
   if (result.valid !== false) return unknownResult(result.checker, inputError);
-  const warning = `malformed responses were not checked: ${inputError}`;
-  return { ...result, warnings: [...(result.warnings ?? []), warning] };
+  return withWarnings(result, [
+    warning('malformed-responses', { subject: result.checker, first: inputError }),
+  ]);
 }
 
 /** `operation 7, a read, returned {"x":1}, which is not a list`: why a history cannot be checked. */

@@ -24,7 +24,9 @@ import {
   type History,
   lastHealMs,
   NS_PER_MS,
+  warning,
   withExamined,
+  withWarnings,
 } from '../../src/index.ts';
 import { unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -176,10 +178,10 @@ function conclusion(
   };
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   if (unsure > 0) {
-    const text = `${unsure} of the committed messages were never polled, and no consumer's polls show whether they are lost`;
-    if (!allowUnpolled) return withExamined({ ...unknownResult(NAME, text), stats }, examined);
+    const unpolled = warning('unpolled-messages', { count: unsure });
+    if (!allowUnpolled) return withExamined({ ...unknownResult(NAME, unpolled.message), stats }, examined);
     const summary = `${scope}: no poll shows a message to be lost, duplicated or out of order`;
-    return validResult({ checker: NAME, summary, warnings: [text], stats, examined });
+    return withWarnings(validResult({ checker: NAME, summary, stats, examined }), [unpolled]);
   }
   return validResult({
     checker: NAME,

@@ -11,11 +11,12 @@ import { isSimulated, type Scenario } from '../core/scenario.ts';
 import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
+import { type Warning, warningFields } from '../core/warnings/warning.ts';
 import { quietContext } from '../engine/context.ts';
 import { readShrunk } from '../engine/fix/known-failure.ts';
 import { verdictOfCheck } from '../engine/fix/search.ts';
 import { checkFix as checkKnown } from '../engine/fix-check.ts';
-import { commonWarnings } from '../engine/run-warnings.ts';
+import { warningsOfSeed } from '../engine/run-warnings.ts';
 import { type SoakRequest, soak as soakSeeds } from '../engine/soak.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
@@ -23,8 +24,8 @@ import { RUNS_DIR } from '../store/run-directory.ts';
 import { labelled, plural, verdictWord } from '../text/format.ts';
 import { Painter } from '../text/painter.ts';
 import { runLines } from '../text/run.ts';
-import { soakWarnings, warningLines } from '../text/warnings.ts';
-import { recoveryWarnings } from '../views/recovery.ts';
+import { warningLines } from '../text/warnings.ts';
+import { recoveryWarnings } from '../views/run-warnings.ts';
 import { anomaliesOf } from '../views/seed.ts';
 
 const SEEDS = 20;
@@ -68,6 +69,8 @@ export interface TestOutcome {
   readonly causes: readonly Reason[];
   /** Weaknesses of a test whose verdict is valid or unknown. */
   readonly warnings?: readonly string[];
+  /** The same warnings with their codes. */
+  readonly warningDetails?: readonly Warning[];
   readonly anomalies: readonly (Anomaly & { readonly checker: string })[];
   readonly counts: Counts;
   readonly scenario: Scenario;
@@ -120,7 +123,7 @@ export async function checkFix(
     valid,
     reasons,
     causes,
-    warnings: [...commonWarnings(valid, outcome), ...recoveryWarnings(outcome)],
+    ...warningFields([...warningsOfSeed(valid, outcome), ...recoveryWarnings(outcome)]),
     anomalies: anomaliesOf(outcome.results),
     counts: outcome.counts,
     scenario: outcome.scenario,
@@ -151,10 +154,10 @@ async function execute(
   const gaps = range.open === 'sampled' ? soaked.gaps : [];
   const reasons = valid === true ? [] : [...new Set([...shown.reasons, ...gaps])];
   const stored = soaked.runs.get(shown.seed);
-  const warnings = soakWarnings(soaked);
+  const { warnings, warningDetails } = soaked.summary;
   const summary = [
     `${verdictWord(valid)}  ${reasons.join('\n')}`,
-    ...warningLines(warnings, new Painter(false)),
+    ...warningLines(soaked.summary, new Painter(false)),
     `reproduce  ${reproduce}`,
   ];
   const text = [
@@ -170,6 +173,7 @@ async function execute(
     reasons,
     causes,
     warnings,
+    warningDetails,
     anomalies,
     counts,
     scenario,

@@ -1,4 +1,6 @@
 /** What a command returns, in the current process or from a child process. */
+import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
+import type { Warned } from '../core/warnings/warning.ts';
 import type { Case } from '../text/results/case.ts';
 
 /** The result of a command. It prints its text itself; the JSON is printed for `--json`. */
@@ -8,6 +10,8 @@ export interface CommandOutcome {
   readonly json: Readonly<Record<string, unknown>>;
   /** What was checked, for `--results`. */
   readonly cases?: readonly Case[];
+  /** The warnings of all cases together, and those that concern no single case. */
+  readonly summary?: Warned & RecoveryNotes;
   /** Replaces the list of cases in Markdown results. */
   readonly markdown?: string;
 }

@@ -81,12 +81,17 @@ export class Invocation {
     this.#results.open(options.list('results') ?? []);
     const command = await spec.load();
     if (spec.stopsGracefully === true) handleSignals();
-    const { exitCode, json, cases = [], markdown } = await command(options, this.#session);
+    const { exitCode, json, cases = [], summary, markdown } = await command(options, this.#session);
     const object = { version: JSON_VERSION, command: spec.name, ...json };
     terminal.live('');
     terminal.json(object);
     try {
-      this.#results.write({ cases, json: object, ...(markdown && { markdown }) });
+      this.#results.write({
+        cases,
+        json: object,
+        ...(summary && { summary }),
+        ...(markdown && { markdown }),
+      });
       return exitCode;
     } catch (thrown) {
       // The JSON object has been printed, and an anomaly matters more than a full disk.

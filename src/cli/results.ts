@@ -3,6 +3,7 @@
  * `github` annotates the job. The files exist from the start and say that the command has not finished, so
  * that neither an error nor SIGKILL leaves them missing, or green from an earlier run.
  */
+
 import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
@@ -10,17 +11,18 @@ import { createDirectory } from '../store/create-directory.ts';
 import { guarded } from '../store/file-errors.ts';
 import { checkOutput, whyProtected } from '../store/output-file.ts';
 import type { Diagnostic } from '../text/error.ts';
-import { type Case, incompleteCase } from '../text/results/case.ts';
+import { type Case, incompleteCase, withCommonWarnings } from '../text/results/case.ts';
 import { annotationsOf } from '../text/results/github.ts';
 import { junitOf } from '../text/results/junit.ts';
 import { markdownOf } from '../text/results/markdown.ts';
+import type { CommandOutcome } from './command-outcome.ts';
 import { errorJson } from './json.ts';
 import type { Terminal } from './terminal.ts';
 
 const GITHUB = 'github';
 const UNFINISHED = { code: 'unfinished', message: 'the command is still running, or was killed' };
 
-export interface Outcome {
+export interface Outcome extends Pick<CommandOutcome, 'summary'> {
   readonly cases: readonly Case[];
   /** What `--json` prints. */
   readonly json: object;
@@ -29,7 +31,7 @@ export interface Outcome {
 }
 
 const FORMATS: Readonly<Record<string, (outcome: Outcome) => string>> = {
-  '.xml': ({ cases }) => junitOf(cases),
+  '.xml': ({ cases, summary }) => junitOf(withCommonWarnings(cases, summary)),
   '.md': pageOf,
   '.json': ({ json }) => `${JSON.stringify(json)}\n`,
 };
@@ -115,8 +117,8 @@ function outcomeOfError(error: Pick<Diagnostic, 'code' | 'message'>): Outcome {
   return { cases: [incompleteCase('faultline', error.code, [error.message])], json: errorJson(error) };
 }
 
-function pageOf({ cases, markdown }: Outcome): string {
-  return markdown ?? markdownOf(cases);
+function pageOf({ cases, summary, markdown }: Outcome): string {
+  return markdown ?? markdownOf(cases, summary);
 }
 
 /** The GitHub runner reads annotations from the log, and the summary from a file that it names. */

@@ -1,5 +1,23 @@
 /** Formats the counts, lists and long texts that messages of every layer contain. */
 
+const MINUTE_S = 60;
+
+/** `1,234,567` */
+export function grouped(count: number): string {
+  return Math.round(count)
+    .toString()
+    .replace(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** `0.42 s`, `12.3 s`, `4 min 05 s` */
+export function duration(ms: number): string {
+  const seconds = ms / 1000;
+  if (seconds < 1) return `${seconds.toFixed(2)} s`;
+  if (seconds < 2 * MINUTE_S) return `${seconds.toFixed(1)} s`;
+  const rest = String(Math.floor(seconds % MINUTE_S)).padStart(2, '0');
+  return `${grouped(Math.floor(seconds / MINUTE_S))} min ${rest} s`;
+}
+
 /** `1 key`, `41 keys`. */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;

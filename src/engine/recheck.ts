@@ -11,6 +11,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { History } from '../core/history/history.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
+import { warningFields } from '../core/warnings/warning.ts';
 import { countOutcomes } from '../run/analysis.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { ASSERTIONS, loadChecks } from '../run/checks.ts';
@@ -50,7 +51,7 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
 export function currentResult(stored: StoredRun, result: RunResult): RunResult {
   const record = { ...stored, ...result, evidence: evidenceOf(stored) };
   const verdict = verdictOfRun(record);
-  return { ...result, ...verdict, warnings: warningsOfRun(verdict.valid, record) };
+  return { ...result, ...verdict, ...warningFields(warningsOfRun(verdict.valid, record)) };
 }
 
 export async function nemesesOf(scenario: Scenario, catalog: Catalog): Promise<Nemesis[]> {
@@ -65,7 +66,7 @@ export function partialResult({ dir, scenario, history }: StoredRun, rechecked: 
     valid,
     reasons,
     causes,
-    warnings: warningsOfRun(valid, rechecked),
+    ...warningFields(warningsOfRun(valid, rechecked)),
     scenario,
     traceHash: null,
     counts: countOutcomes(history),

@@ -4,6 +4,7 @@ import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { DISK_MODEL } from '../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
+import { warningFields } from '../core/warnings/warning.ts';
 import { learnedFields } from '../run/learned-resources.ts';
 import { fallbackFields } from '../run/native-fallback.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
@@ -31,7 +32,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     reasons,
     causes,
     evidence,
-    warnings: warningsOfRun(valid, outcome),
+    ...warningFields(warningsOfRun(valid, outcome)),
     ...recoveryNotes(outcome),
     scenario: { ...scenario, ...learnedFields(outcome.scenario), ...fallbackFields(outcome.scenario) },
     traceHash: outcome.trace?.hash ?? null,

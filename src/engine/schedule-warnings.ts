@@ -8,10 +8,10 @@ import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import { type Warning, warning } from '../core/warnings/warning.ts';
 import { optionsFor } from '../run/resolve/fault-parameters.ts';
-import { type ScheduleOutcome, scheduleOutcomes, WAS_SKIPPED } from '../run/schedule-outcomes.ts';
+import { type ScheduleOutcome, scheduleOutcomes } from '../run/schedule-outcomes.ts';
 import type { RunRecord } from '../run/verdict.ts';
-import { duration } from '../text/format.ts';
 
 /** Real injections and heals take time, so a smaller delay is normal. */
 const DELAY_MS_MAX = 1000;
@@ -34,7 +34,7 @@ interface ScheduledOp {
 export function scheduleWarnings(
   valid: Verdict,
   run: Pick<RunRecord, 'scenario' | 'history' | 'faults'>,
-): string[] {
+): Warning[] {
   const { history, faults } = run;
   const { schedule } = run.scenario;
   // A shrunk run keeps the schedule, but has removed and moved its faults.
@@ -51,8 +51,7 @@ export function scheduleWarnings(
     ]),
     ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
   ];
-  // A report capitalizes the first word, which must therefore not be the name of the file.
-  return warnings.filter((warning) => warning !== undefined).map((warning) => `in ${warning}`);
+  return warnings.filter((each) => each !== undefined);
 }
 
 function scheduledOps(history: History, entries: readonly ScheduledFault[]): ScheduledOp[] {
@@ -86,15 +85,14 @@ function missedNodes(fault: FaultRecord): string[] {
   return stopped === undefined ? [] : nodes.filter((node) => !stopped.includes(node));
 }
 
-function effectWarning({ name, records }: ScheduleOutcome): string | undefined {
-  if (records.length === 0) return `${name} ${WAS_SKIPPED}`;
+function effectWarning({ name, records }: ScheduleOutcome): Warning | undefined {
+  if (records.length === 0) return warning('entry-skipped', { subject: name });
   const missed = records.flatMap(missedNodes);
-  if (missed.length > 0) return `${name} found no running process to stop on ${missed.join(', ')}`;
+  if (missed.length > 0) return warning('entry-found-no-process', { subject: name, nodes: missed });
   const ineffective = records.filter(({ effectCount }) => effectCount === 0);
   if (ineffective.length === 0) return undefined;
-  const nodes = ineffective.flatMap((record) => record.nodes).join(', ');
-  const reason = whyIneffective(ineffective[0]!);
-  return `${name} had no proven effect${nodes && ` on ${nodes}`}${reason === undefined ? '' : ` (${reason})`}`;
+  const nodes = ineffective.flatMap((record) => record.nodes);
+  return warning('entry-ineffective', { subject: name, nodes, reason: whyIneffective(ineffective[0]!) });
 }
 
 /** `for` is easily taken for the length of a step fault's delay. */
@@ -102,7 +100,7 @@ function defaultDelayWarning(
   { entry, name, records }: ScheduleOutcome,
   ops: readonly ScheduledOp[],
   { nemesisOptions }: Scenario,
-): string | undefined {
+): Warning | undefined {
   const isDelay = records
     .map(faultTraits)
     .some(({ kind, variant }) => kind === 'step' && (variant === 'hold' || variant === 'pause'));
@@ -110,48 +108,51 @@ function defaultDelayWarning(
   if (!isDelay || delayMs === undefined) return undefined;
   const given = { ...optionsFor(records[0]!.nemesis, nemesisOptions), ...entry.settings, ...entry.texts };
   if ('duration' in given || 'durationMs' in given) return undefined;
-  return (
-    `${name} has no "duration", so each delay lasted only ${delayMs} ms; ` +
-    '"for" is how long the fault waits for its step'
-  );
+  return warning('entry-default-delay', { subject: name, delayMs });
 }
 
 function durationWarning(
   { entry, name, records }: ScheduleOutcome,
   ops: readonly ScheduledOp[],
-): string | undefined {
+): Warning | undefined {
   const [injection, heal] = ops.filter((op) => op.entry === entry);
   if (injection === undefined || heal === undefined) return undefined;
   const plannedMs = 1000 * entry.forS;
-  const lasted = (end: ScheduledOp): string =>
-    `${name} lasted ${duration(end.startMs - injection.endMs)} instead of ${duration(plannedMs)}`;
+  const lasted = (end: ScheduledOp) => ({
+    subject: name,
+    lastedMs: end.startMs - injection.endMs,
+    plannedMs,
+  });
   for (const other of ops.slice(ops.indexOf(injection) + 1, ops.indexOf(heal))) {
     const nodes = endedInAdvance(heal, other).filter((node) => !records.flatMap(missedNodes).includes(node));
     if (nodes.length > 0 && Math.round(other.startMs - injection.startMs) < Math.round(plannedMs))
-      return `${lasted(other)} on ${nodes.join(', ')}, because the operation "${other.f}" of line ${other.entry.line} ended it`;
+      return warning('entry-ended-early', { ...lasted(other), nodes, f: other.f, line: other.entry.line });
   }
   const isLate = heal.startMs - injection.endMs > plannedMs + DELAY_MS_MAX;
-  return isLate ? `${lasted(heal)}, because its heal waited for another fault` : undefined;
+  return isLate ? warning('entry-healed-late', lasted(heal)) : undefined;
 }
 
-function heldStartWarning({ entry, name }: ScheduleOutcome, ops: readonly ScheduledOp[]): string | undefined {
+function heldStartWarning(
+  { entry, name }: ScheduleOutcome,
+  ops: readonly ScheduledOp[],
+): Warning | undefined {
   const heal = ops.find((op) => op.entry === entry && listOf(op.evidence.heldForDependencies).length > 0);
   if (heal === undefined) return undefined;
-  const held = listOf(heal.evidence.heldForDependencies).join(', ');
-  const awaited = listOf(heal.evidence.awaitedDependencies).join(', ');
-  return (
-    `${name} kept ${held} down for longer than planned: faultline follows the target's start order ` +
-    `(after or depends_on), and waited for ${awaited}, so a start without ${awaited} was not tested`
-  );
+  const held = listOf(heal.evidence.heldForDependencies);
+  return warning('entry-held-start', {
+    subject: name,
+    held,
+    awaited: listOf(heal.evidence.awaitedDependencies),
+  });
 }
 
 /** A rolling fault overruns if its nodes take longer to stop and start than the entry allows. */
-function overrunWarning({ entry, name, records }: ScheduleOutcome): string | undefined {
+function overrunWarning({ entry, name, records }: ScheduleOutcome): Warning | undefined {
   if (records.length < 2) return undefined;
   const tookMs = lastHealMs(records) - records[0]!.atMs;
   const plannedMs = 1000 * entry.forS;
   if (tookMs <= plannedMs + DELAY_MS_MAX) return undefined;
-  return `${name} took ${duration(tookMs)} instead of ${duration(plannedMs)} for its ${records.length} nodes`;
+  return warning('entry-overran', { subject: name, lastedMs: tookMs, plannedMs, nodeCount: records.length });
 }
 
 /** The nodes on which the other operation ended a fault before its own heal. */
@@ -166,15 +167,11 @@ function endedInAdvance(heal: ScheduledOp, other: ScheduledOp): string[] {
 }
 
 /** One slow injection delays all that follow, so one warning stands for them. */
-function delayWarnings(outcomes: readonly ScheduleOutcome[], loadStartMs: number): string[] {
+function delayWarnings(outcomes: readonly ScheduleOutcome[], loadStartMs: number): Warning[] {
   const delayMsOf = ({ entry, records: [record] }: ScheduleOutcome): number =>
     record === undefined ? 0 : record.atMs - loadStartMs - 1000 * entry.atS;
   const [first, ...others] = outcomes.filter((outcome) => delayMsOf(outcome) > DELAY_MS_MAX);
   if (first === undefined) return [];
-  const lines = `${others.length === 1 ? 'line' : 'lines'} ${others.map(({ entry }) => entry.line).join(', ')}`;
-  const more = others.length === 0 ? '' : `, and ${lines} also began late`;
-  return [
-    `${first.name} began ${duration(delayMsOf(first))} late${more}; ` +
-      'a fault waits for the first successful operation, and for earlier injections and heals',
-  ];
+  const laterLines = others.map(({ entry }) => entry.line);
+  return [warning('entry-began-late', { subject: first.name, delayMs: delayMsOf(first), laterLines })];
 }

@@ -24,6 +24,7 @@ import {
   totalsOf,
 } from '../views/seed.ts';
 import type { RunningSeed } from '../views/seed-status.ts';
+import { summarizeSeeds } from '../views/seeds-summary.ts';
 import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
 import { localBurstCommand, servedWithThreads } from './local-burst.ts';
@@ -216,7 +217,14 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     totals: totalsOf(results),
     coverage: coverage.summary,
     ...(searched && { search: searched }),
-    ...(dropped.length > 0 && { droppedWarnings: droppedLinkWarnings(dropped, counted) }),
+    summary: summarizeSeeds({
+      valid: verdict.valid,
+      seeds: results,
+      downtime: coverage.summary,
+      drawsFaults,
+      search: searched || undefined,
+      others: droppedLinkWarnings(dropped, counted),
+    }),
     drawsFaults,
     wallMs: Math.round(performance.now() - startMs),
   };

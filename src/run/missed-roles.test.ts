@@ -1,6 +1,6 @@
 /** A run that was to replace pods names the roles that it has missed. */
 import { expect, it } from 'vitest';
-import { singleRunWarnings } from '../core/verdict/warnings.ts';
+import { singleRunWarnings } from '../core/warnings/of-results.ts';
 import { withMissedRoles } from './missed-roles.ts';
 
 const HEALTH = { checker: 'node-health', valid: true };

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { faultOf } from '../../checkers/testing/history.ts';
 import { History } from '../core/history/history.ts';
 import { mergedRecoveryNotes } from '../core/liveness/declared-bounds.ts';
-import { recoveryWarnings } from '../views/recovery.ts';
+import { recoveryWarnings } from '../views/run-warnings.ts';
 import { boundResults, observedRecoveryNotes } from './recovery-bounds.ts';
 import { resolveScenario } from './resolve.ts';
 

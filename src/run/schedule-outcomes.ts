@@ -2,8 +2,6 @@
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { entryLocation, type FaultSchedule, type ScheduledFault } from '../core/faults/fault-schedule.ts';
 
-export const WAS_SKIPPED = 'was skipped, because its nemesis could not inject it at that time';
-
 export interface ScheduleOutcome {
   readonly entry: ScheduledFault;
   /** The entry's file, line and fault, as the subject of a message. */

@@ -11,6 +11,7 @@ import type { Scenario } from '../core/scenario.ts';
 import type { CommandListing } from '../core/test-command.ts';
 import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import { warning, withWarnings } from '../core/warnings/warning.ts';
 import type { CheckInput } from './analysis.ts';
 
 const NAME = 'service-recovery';
@@ -44,8 +45,11 @@ export function recoveryResults(scenario: Scenario, { history, faults }: CheckIn
   const cured = outages.filter((outage) => wasEndedByRestart(outage, faults));
   if (cured.length === 0) return [];
   const summary = `no outage exceeded the limit of ${limitS} s, but ${described(cured[0]!)}`;
-  const warnings = servicesOf(cured).map((service) => warningAbout(service, scenario));
-  return [{ checker: NAME, valid: true, summary, anomalies: [], warnings }];
+  const hasSchedule = scenario.schedule !== undefined;
+  const warnings = servicesOf(cured).map((subject) =>
+    warning('recovered-by-restart', { subject, hasSchedule }),
+  );
+  return [withWarnings<CheckResult>({ checker: NAME, valid: true, summary, anomalies: [] }, warnings)];
 }
 
 /** A service that has not passed a probe yet is still starting, and has no outage. */
@@ -108,17 +112,6 @@ function anomalyOf(outage: ProbeOutage, limitS: number): Anomaly {
     ops: outage.ops,
     detail: { node: outage.service, atMs: outage.toMs },
   };
-}
-
-function warningAbout(service: string, { schedule }: Scenario): string {
-  const advice =
-    schedule === undefined
-      ? `pass --nemesis-targets without ${service}`
-      : `remove the faults on ${service} from the --schedule file`;
-  return (
-    `service ${service} kept failing its probes with no fault active, and recovered only after a fault ` +
-    `restarted it; to find out whether it recovers by itself, ${advice}`
-  );
 }
 
 function described({ service, fromMs, toMs }: ProbeOutage): string {

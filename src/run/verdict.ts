@@ -6,6 +6,7 @@
 
 import { isFromState, isRejection, responseKind } from '../core/errors.ts';
 import { type FaultRecord, lastHealMs, whyIneffective } from '../core/faults/fault-record.ts';
+import { WAS_SKIPPED } from '../core/faults/fault-schedule.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
@@ -17,7 +18,7 @@ import { isUntested } from '../core/verdict/examined.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
-import { scheduleOutcomes, WAS_SKIPPED } from './schedule-outcomes.ts';
+import { scheduleOutcomes } from './schedule-outcomes.ts';
 import { idleTriggers } from './triggered-faults.ts';
 import { USER_CODE } from './user-errors.ts';
 

@@ -309,13 +309,20 @@ export const RECOVERY_NOTES = {
   keptBounds: v.optional(v.array(v.object({ ...DECLARED_BOUND, slowestMs: number }))),
 };
 
+export const WARNING_FIELDS = {
+  warnings: v.optional(strings),
+  warningDetails: v.optional(
+    v.array(v.object({ code: string, subject: string, data: v.object({}), message: string })),
+  ),
+};
+
 const result = v.object({
   ...RECOVERY_NOTES,
   valid: verdict,
   reasons: strings,
   causes,
   evidence: v.optional(evidence),
-  warnings: v.optional(strings),
+  ...WARNING_FIELDS,
   scenario,
   traceHash: v.nullable(string),
   counts: v.object({ ok: integerFrom(0), fail: integerFrom(0), info: integerFrom(0) }),
@@ -347,7 +354,7 @@ const result = v.object({
       excused: v.optional(v.object({ by: string, anomalies: v.array(anomaly) })),
       examined: v.optional(v.object({ count: number, unit: string })),
       stats: v.optional(v.object({})),
-      warnings: v.optional(strings),
+      ...WARNING_FIELDS,
       plots: v.optional(v.array(plot)),
     }),
   ),

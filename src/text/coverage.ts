@@ -2,7 +2,6 @@
 import { type CoveredProgram, neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
 import { displayName, displayPath, grouped, LABEL_COLUMNS, labelled } from './format.ts';
 import type { JsonObject } from './run-json.ts';
-import { type OutageTraits, outageClauses } from './warnings.ts';
 
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
@@ -11,13 +10,11 @@ const WHY = {
   'no-functions': 'no table of its functions could be read',
 } as const;
 
-export function coverageLines(coverage: SoakCoverage, traits: OutageTraits = {}): string[] {
-  const { isProbing } = traits;
+export function coverageLines(coverage: SoakCoverage, isProbing = false): string[] {
   return [
     ...nemesisLines(coverage, isProbing ? 'probes' : 'operations'),
     ...untriedLines(coverage),
     ...pairLines(coverage),
-    ...outageClauses(coverage, traits).map((clause, i) => labelled(i === 0 ? 'warning' : '', clause)),
     ...codeLines(coverage, 'functions', 'functions'),
     ...codeLines(coverage, 'catches', 'catch blocks'),
     ...(coverage.programs ?? []).flatMap(programLines),

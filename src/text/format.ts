@@ -1,29 +1,13 @@
 /** Formats numbers, times and names. */
 import path from 'node:path';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { clipped } from '../core/wording.ts';
+import { clipped, duration, grouped } from '../core/wording.ts';
 
-const MINUTE_S = 60;
-
-/** `1,234,567` */
-export function grouped(count: number): string {
-  return Math.round(count)
-    .toString()
-    .replace(/\B(?=(\d{3})+$)/g, ',');
-}
+export { duration, grouped };
 
 /** `1 fault`, `12 faults` */
 export function plural(count: number, noun: string): string {
   return `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
-}
-
-/** `0.42 s`, `12.3 s`, `4 min 05 s` */
-export function duration(ms: number): string {
-  const seconds = ms / 1000;
-  if (seconds < 1) return `${seconds.toFixed(2)} s`;
-  if (seconds < 2 * MINUTE_S) return `${seconds.toFixed(1)} s`;
-  const rest = String(Math.floor(seconds % MINUTE_S)).padStart(2, '0');
-  return `${grouped(Math.floor(seconds / MINUTE_S))} min ${rest} s`;
 }
 
 /** A time within a run: `5.143 s`. */

@@ -2,7 +2,9 @@
 
 import path from 'node:path';
 import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
+import { warningFields, warningsIn } from '../core/warnings/warning.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
+import type { SeedsSummary } from '../views/seeds-summary.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -12,7 +14,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     valid,
     reasons,
     causes: result.causes ?? [],
-    warnings: result.warnings ?? [],
+    ...warningFields(warningsIn(result)),
     ...recoveryNotes(result),
     run: path.resolve(dir),
     report: report === null ? null : path.resolve(report),
@@ -28,4 +30,10 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     scenario,
     reproduce: result.reproduce,
   };
+}
+
+/** The fields that describe all seeds of a command. They replace those of any one run. */
+export function summaryJson(summary: SeedsSummary): JsonObject {
+  const { valid, warnings, warningDetails, slowestRecovery, untestedBounds, keptBounds } = summary;
+  return { valid, warnings, warningDetails, slowestRecovery, untestedBounds, keptBounds };
 }

@@ -56,7 +56,7 @@ export function runLines(run: RecordedRun, paint: Painter): string[] {
 export function findingLines(result: RunResult, paint: Painter): string[] {
   return [
     headline(result, paint),
-    ...warningLines(result.warnings ?? [], paint),
+    ...warningLines(result, paint),
     ...checkLines(result.results, paint),
     ...reasonLines(result, paint),
     ...activityLines(result),

@@ -1,12 +1,12 @@
 /** The console text and the JSON of a soak. */
 
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
-import { keptBoundsText, mergedRecoveryNotes, recoveryNotes } from '../core/liveness/declared-bounds.ts';
+import { keptBoundsText, recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isSimulated } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import { warningFields, warningsIn } from '../core/warnings/warning.ts';
 import { probesOfAll } from '../views/probes.ts';
-import { recoveryWarnings } from '../views/recovery.ts';
 import {
   isOnlyUntested,
   isVoidBurst,
@@ -22,20 +22,10 @@ import { coverageJson, coverageLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
-import { type JsonObject, runJson } from './run-json.ts';
+import { type JsonObject, runJson, summaryJson } from './run-json.ts';
 import { unfinishedSeedLines } from './running-seed.ts';
 import { faultAdviceLines, searchLines, untriedText } from './search.ts';
-import {
-  fewWritesWarnings,
-  inapplicableWarnings,
-  missedPurposeWarnings,
-  outageTraits,
-  qualifiedVerdict,
-  seedEgressWarnings,
-  seedWarnings,
-  soakWarnings,
-  warningLines,
-} from './warnings.ts';
+import { qualifiedVerdict, warningLines } from './warnings.ts';
 
 const SEEDS_SHOWN_MAX = 8;
 
@@ -61,7 +51,7 @@ function otherWorkloadLines({ otherWorkloads }: SoakSubject): string[] {
 }
 
 export function soakLines(soak: SoakResult, paint: Painter): string[] {
-  const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
+  const { subject, results, failure, totals, wallMs, summary, gaps, skippedSeeds } = soak;
   if (results.length === 0) return unfinishedSoakLines(soak, paint);
   const { bug, on } = subject;
   const { faults, ownMs } = totals;
@@ -74,21 +64,10 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   const effective = soak.coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
-  const notes = mergedRecoveryNotes(results);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     headline(soak, paint),
-    ...warningLines(
-      [
-        ...recoveryWarnings(notes),
-        ...fewWritesWarnings(soak),
-        ...inapplicableWarnings(soak),
-        ...missedPurposeWarnings(soak),
-      ],
-      paint,
-    ),
-    ...warningLines(valid === false ? seedEgressWarnings(results) : seedWarnings(results), paint),
-    ...warningLines(valid === false ? [] : (soak.droppedWarnings ?? []), paint),
+    ...warningLines(summary, paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
@@ -101,12 +80,8 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${grouped(effective)} effective`),
-    ...(notes.keptBounds ? [labelled('bounds', keptBoundsText(notes.keptBounds))] : []),
-    ...coverageLines(soak.coverage, {
-      ...outageTraits(results),
-      drawsFaults: soak.drawsFaults === true,
-      isProbing: probes !== undefined,
-    }),
+    ...(summary.keptBounds ? [labelled('bounds', keptBoundsText(summary.keptBounds))] : []),
+    ...coverageLines(soak.coverage, probes !== undefined),
     ...searchLines(soak),
     ...faultAdviceLines(soak),
     ...(assertions.length === 0
@@ -130,7 +105,7 @@ function unfinishedSoakLines(soak: SoakResult, paint: Painter): string[] {
   const { gaps, unfinished = [], wallMs } = soak;
   return [
     headline(soak, paint),
-    ...warningLines(soak.droppedWarnings ?? [], paint),
+    ...warningLines(soak.summary, paint),
     ...gaps.map((gap) => `  ${gap}`),
     ...unfinished.slice(0, SEEDS_SHOWN_MAX).flatMap(unfinishedSeedLines),
     labelled('time', duration(wallMs)),
@@ -194,8 +169,7 @@ export function soakJson(soak: SoakResult): JsonObject {
     valid,
     reasons,
     causes,
-    warnings: soakWarnings(soak),
-    ...mergedRecoveryNotes(results),
+    ...summaryJson(soak.summary),
     counts,
     totals: { ...sums, wallMs },
     assertions: assertionsOf(results),
@@ -214,7 +188,7 @@ function seedJson(result: SeedResult): JsonObject {
     recipe: result.recipe ?? null,
     valid,
     reasons,
-    warnings: result.warnings ?? [],
+    ...warningFields(warningsIn(result)),
     ...recoveryNotes(result),
     traceHash,
     verified,

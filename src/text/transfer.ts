@@ -1,8 +1,13 @@
 /** How a simulated failure has fared on a real deployment, as console text and as JSON. */
+
 import path from 'node:path';
 import type { TransferForm } from '../core/scenario.ts';
+import { type SeedsSummary, summarizeRuns } from '../views/seeds-summary.ts';
 import { leadingRun, type RealRun, type Transfer, transferVerdict } from '../views/transfer.ts';
 import { labelled, plural } from './format.ts';
+import type { Painter } from './painter.ts';
+import { summaryJson } from './run-json.ts';
+import { warningLines } from './warnings.ts';
 
 const OUTCOMES: Readonly<Record<RealRun['outcome'], string>> = {
   same: 'failed in the same way',
@@ -65,20 +70,33 @@ function caveats({ runs, failure, isObservable }: Transfer): string[] {
   ];
 }
 
-export function transferLines(transfer: Transfer): string[] {
+export function summarizeTransfer(transfer: Transfer): SeedsSummary {
+  return summarizeRuns(
+    transferVerdict(transfer),
+    transfer.runs.map(({ run }) => run.result),
+  );
+}
+
+export function transferLines(transfer: Transfer, paint: Painter): string[] {
   const rates = formRates(transfer).map(({ form, failing, runs }) =>
     labelled(`  ${form}`, `${failing} of ${runs} with ${formText(form, transfer)}`),
   );
-  return ['', transferSummary(transfer), ...rates, ...caveats(transfer), ''];
+  return [
+    '',
+    transferSummary(transfer),
+    ...rates,
+    ...caveats(transfer),
+    ...warningLines(summarizeTransfer(transfer), paint),
+    '',
+  ];
 }
 
 export function transferJson(transfer: Transfer): Record<string, unknown> {
   const { source, runs, ...facts } = transfer;
   const leading = leadingRun(transfer);
   return {
-    valid: transferVerdict(transfer),
+    ...summaryJson(summarizeTransfer(transfer)),
     reasons: [transferSummary(transfer), ...caveats(transfer)],
-    warnings: [...new Set(runs.flatMap(({ run }) => run.result.warnings ?? []))],
     replayOf: path.resolve(source),
     ...facts,
     outcomes: outcomeCounts(runs),

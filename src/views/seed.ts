@@ -11,10 +11,12 @@ import type { Reason, Reasoned } from '../core/verdict/reason.ts';
 import { isFinding, isIdle } from '../core/verdict/reason.ts';
 import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, ExcuseCode, Verdict } from '../core/verdict/verdict.ts';
+import type { Warned } from '../core/warnings/warning.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { Metrics } from './metrics.ts';
 import type { SearchSummary } from './search.ts';
 import type { UnfinishedSeed } from './seed-status.ts';
+import type { SeedsSummary } from './seeds-summary.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
 
@@ -39,7 +41,7 @@ export function excusedField(results: readonly CheckResult[]): Pick<SeedResult, 
   return excused.length === 0 ? {} : { excused };
 }
 
-export interface SeedResult extends RecoveryNotes {
+export interface SeedResult extends RecoveryNotes, Warned {
   /** Set for the seeds that the search of a soak has chosen. */
   readonly recipe?: string;
   /** Set in a soak of a server, for a seed with faults that served hardly a write before its recovery. */
@@ -66,8 +68,6 @@ export interface SeedResult extends RecoveryNotes {
   readonly causes?: readonly Reason[];
   /** See `RunEvidence.egress`. The warnings describe it. */
   readonly egress?: EgressEvidence;
-  /** The warnings of its checkers; omitted if there are none. */
-  readonly warnings?: readonly string[];
   readonly scenario: Scenario;
   readonly traceHash: string | null;
   readonly counts: Counts;
@@ -178,8 +178,7 @@ export interface SoakResult extends SeedsVerdict {
   readonly failure: RecordedRun | null;
   /** The simulated seeds that were stopped before their end, with their last status. */
   readonly unfinished?: readonly UnfinishedSeed[];
-  /** The warnings that come only from real seeds that exceeded the budget and do not count. */
-  readonly droppedWarnings?: readonly string[];
+  readonly summary: SeedsSummary;
   readonly totals: SeedTotals;
   readonly coverage: SoakCoverage;
   /** Set for a guided soak. */

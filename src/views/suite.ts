@@ -6,6 +6,7 @@
 import type { Crash } from '../core/crash.ts';
 import type { KeptBound, SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import type { Warning } from '../core/warnings/warning.ts';
 import type { NemesisCoverage, NemesisPair, UnreachedSite } from './coverage.ts';
 import type { MetricChange, Metrics } from './metrics.ts';
 import type { FailureNeeds, SuiteHistory, TrackedFailure } from './suite-history.ts';
@@ -37,6 +38,7 @@ export interface CellOutcome extends SuiteCell {
   readonly reason: string | null;
   /** What limits the meaning of its verdict; omitted if nothing does. */
   readonly warnings?: readonly string[];
+  readonly warningDetails?: readonly Warning[];
   /** The slowest recovery that was excused. One of the warnings describes it. */
   readonly slowestRecovery?: SlowRecovery;
   /** The declared bounds that its seeds tested and kept. */
@@ -246,6 +248,7 @@ export interface SuiteOutcome {
   readonly troubles: readonly SuiteError[];
   /** Likely mistakes in the suite file, such as a pattern without a match. They do not change the verdict. */
   readonly warnings?: readonly string[];
+  readonly warningDetails?: readonly Warning[];
   /** The slowest recovery that was excused. One of the warnings describes it. */
   readonly slowestRecovery?: SlowRecovery;
   /** The baseline suite run, if any. */

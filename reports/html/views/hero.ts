@@ -90,8 +90,8 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
           command: commandPieces(result.slowestRecovery.reproduce),
         }
       : null,
-    warnings: warningsBesideSlowRecovery(result).map((warning) =>
-      capitalised(clip(warning, SENTENCE_CHARS_MAX)),
+    warnings: warningsBesideSlowRecovery(result).map(({ message }) =>
+      capitalised(clip(message, SENTENCE_CHARS_MAX)),
     ),
     longSentence: sentence.length > SENTENCE_LARGE_CHARS_MAX,
     // Unless the page opens with the witness's message, the witness gets its own sentence.
@@ -155,7 +155,7 @@ function sentenceOf(result: RunResult, witness: Witness | null): string {
   const done = plural(ok + fail + info, probes ? 'probe' : 'operation');
   const injected = result.faults.filter((fault) => fault.effectCount > 0).length;
   const under = injected === 0 ? 'without faults' : `under ${plural(injected, 'fault')}`;
-  if (result.valid === true && isLivenessOnly(result.warnings))
+  if (result.valid === true && isLivenessOnly(result))
     return `Liveness only: the services are up after ${done} ${under}.`;
   return result.valid === true
     ? `All checks pass: ${done} ${under}, and no anomaly.`

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
+import { warningFields } from '../../core/warnings/warning.ts';
 import type { CheckVerdict } from '../../engine/check/check-verdict.ts';
 import { shownChoices } from '../../engine/check/checked-reading.ts';
 import { type CheckerRequest, validateNames } from '../../engine/check/checker-selection.ts';
@@ -160,7 +161,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   const { subject, found } = await checkReadings(readings, request, context);
   const elapsedMs = Math.round(performance.now() - startMs);
   const { valid, results, reasons } = found;
-  const warnings = warningsOf({ subject, found });
+  const warned = warningFields(warningsOf({ subject, found }));
   const destination = { runsDir: runsDirOf(options), out: options.text('out'), stem };
   const reproduce = commandOf(subject.run === undefined ? names : [subject.name], options);
   const alternatives = shownChoices(found.alternatives ?? []).map(({ valid, choice }) => ({
@@ -168,8 +169,8 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
     command: `${reproduce} ${choice}`,
   }));
   terminal.print([
-    `${terminal.paint.verdict(qualifiedVerdict(valid, [{ warnings }]), valid)}  ${subject.name}`,
-    ...warningLines(warnings, terminal.paint),
+    `${terminal.paint.verdict(qualifiedVerdict(valid, [warned]), valid)}  ${subject.name}`,
+    ...warningLines(warned, terminal.paint),
     ...checkLines(results, terminal.paint),
     ...reasonLines(found, terminal.paint),
     ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
@@ -180,7 +181,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
     json: {
       valid,
       reasons,
-      warnings,
+      ...warned,
       ...(found.causes && { causes: found.causes }),
       checker: results.map(({ checker }) => checker).join(','),
       checkers: results.map(({ checker, valid, summary, stats }) => ({ checker, valid, summary, stats })),
@@ -195,7 +196,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
       ...(preview && { preview }),
       ...(alternatives.length > 0 && { alternatives }),
     },
-    cases: [{ ...checkCase(subject, found, report), warnings }],
+    cases: [{ ...checkCase(subject, found, report), ...warned }],
     // Only files with times can be merged.
     clients: readings[0]!.durations === 'absent' ? undefined : readings[0]!.clients,
   });

@@ -14,7 +14,13 @@ import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { displayPath } from '../../text/format.ts';
 import { caseOfRun, incompleteCase } from '../../text/results/case.ts';
-import { realRunLine, transferJson, transferLines, transferSummary } from '../../text/transfer.ts';
+import {
+  realRunLine,
+  summarizeTransfer,
+  transferJson,
+  transferLines,
+  transferSummary,
+} from '../../text/transfer.ts';
 import { leadingRun, transferVerdict } from '../../views/transfer.ts';
 import type { Command } from '../command.ts';
 import { contextOf } from '../context.ts';
@@ -42,7 +48,7 @@ export const replayOn: Command = async (options, session) => {
     contextOf(session),
   );
   const leading = leadingRun(result);
-  terminal.print([...transferLines(result), ...(leading ? endingLines(leading) : [])]);
+  terminal.print([...transferLines(result, terminal.paint), ...(leading ? endingLines(leading) : [])]);
   const cases = result.runs.map(({ run, form }, i) => ({
     ...caseOfRun(run),
     name: `run ${i + 1} (${form})`,
@@ -52,6 +58,7 @@ export const replayOn: Command = async (options, session) => {
     exitCode: exitCodeOf(transferVerdict(result)),
     json: transferJson(result),
     cases: leading ? cases : [...cases, whole],
+    summary: summarizeTransfer(result),
   };
 };
 

@@ -1,9 +1,11 @@
 /** `faultline report`: renders the report of a stored run again, even of an unfinished one. */
+
 import { resolve } from 'node:path';
 import { Catalog } from '../../catalog.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { warningsIn } from '../../core/warnings/warning.ts';
 import { failedStart } from '../../engine/failed-start.ts';
 import { currentResult, partialResult, recheck } from '../../engine/recheck.ts';
 import { writeCharts, writeReport } from '../../engine/report.ts';
@@ -45,6 +47,7 @@ export const report: Command = async (options, { terminal }) => {
       valid: result.valid,
       causes: result.causes,
       warnings: result.warnings,
+      warningDetails: warningsIn(result),
       slowestRecovery: result.slowestRecovery,
       charts: charts.map((each) => resolve(each)),
     },

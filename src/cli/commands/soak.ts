@@ -2,13 +2,12 @@
 
 import path from 'node:path';
 import { JOBS_MAX } from '../../core/limits.ts';
-import { mergedRecoveryNotes } from '../../core/liveness/declared-bounds.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
+import { withWarnings } from '../../core/warnings/warning.ts';
 import { soak as runSoak } from '../../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../../text/results/case.ts';
 import { soakAnnouncement, soakJson, soakLines } from '../../text/soak.ts';
-import { fewWritesWarnings, soakOutageWarnings } from '../../text/warnings.ts';
-import { recoveryWarnings } from '../../views/recovery.ts';
+import { recoveryWarnings } from '../../views/run-warnings.ts';
 import type { SoakResult } from '../../views/seed.ts';
 import type { Command } from '../command.ts';
 import { contextOf } from '../context.ts';
@@ -45,25 +44,21 @@ export const soak: Command = async (options, session) => {
   terminal.print(soakLines(result, terminal.paint));
   if (result.failure !== null) terminal.print(endingLines(result.failure));
   if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
-  return { exitCode: exitCodeOf(result.valid), json: soakJson(result), cases: casesOf(result) };
+  return {
+    exitCode: exitCodeOf(result.valid),
+    json: soakJson(result),
+    cases: casesOf(result),
+    summary: result.summary,
+  };
 };
 
 function casesOf(soaked: SoakResult): Case[] {
   const { subject, results, runs, gaps, skippedSeeds } = soaked;
-  const outage = soakOutageWarnings(soaked).map((text) => `over all seeds, ${text}`);
-  const fewWrites = fewWritesWarnings(soaked);
-  const { untestedBounds } = mergedRecoveryNotes(results);
   const cases = results.map((result) => {
     const { dir = null, report = null } = runs.get(result.seed) ?? {};
-    const warnings = [
-      ...(result.warnings ?? []),
-      ...recoveryWarnings({ ...result, untestedBounds }),
-      ...outage,
-      ...(result.servedFewWrites ? fewWrites : []),
-    ];
+    const slow = recoveryWarnings({ slowestRecovery: result.slowestRecovery });
     return {
-      ...caseOf(result, { run: dir, report }),
-      warnings,
+      ...caseOf(withWarnings(result, slow), { run: dir, report }),
       isSkipped: skippedSeeds.includes(result.seed),
     };
   });

@@ -74,6 +74,7 @@ function present(finished: FinishedSuite, { terminal }: Session): CommandOutcome
     exitCode: hasFailedToRun ? EXIT.harnessFailed : exitCodeOf(outcome.valid),
     json: { ...json, dir: path.resolve(dir), page: page === null ? null : path.resolve(page) },
     cases: casesOf(finished),
+    summary: outcome,
     markdown: suiteMarkdown(outcome),
   };
 }
@@ -98,6 +99,7 @@ function casesOf({ outcome, dir }: FinishedSuite): Case[] {
       name: column,
       ...result,
       warnings: cell.warnings,
+      warningDetails: cell.warningDetails,
       slowestRecovery: cell.slowestRecovery,
       durationMs: ownMs,
       reproduce,

@@ -5,7 +5,6 @@ import { isManifestsFile } from '../../catalog/manifests-files.ts';
 import { filesIn } from '../../core/compose-files.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { fingerprintChanges } from '../../core/fingerprint.ts';
-import { mergedRecoveryNotes } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import type { Observer } from '../../engine/context.ts';
@@ -17,8 +16,9 @@ import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { labelled } from '../../text/format.ts';
 import { caseOfRun, incompleteCase } from '../../text/results/case.ts';
 import { announcement, findingLines, mark } from '../../text/run.ts';
-import { runJson } from '../../text/run-json.ts';
+import { runJson, summaryJson } from '../../text/run-json.ts';
 import type { RecordedRun } from '../../views/seed.ts';
+import { summarizeRuns } from '../../views/seeds-summary.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { HOST_OPTIONS } from '../options/host-options.ts';
@@ -73,22 +73,21 @@ export async function testSubject(
   terminal.print(gaps.map((gap) => `  ${mark('unknown', terminal.paint)} ${gap}`));
   const last = runs.at(-1)!;
   const cases = runs.map(caseOfRun);
-  const { slowestRecovery, untestedBounds, keptBounds } = mergedRecoveryNotes(
+  const summary = summarizeRuns(
+    valid,
     runs.map(({ result }) => result),
   );
   return {
     exitCode: exitCodeOf(valid),
     json: {
       ...runJson(last),
-      slowestRecovery,
-      untestedBounds,
-      keptBounds,
-      valid,
+      ...summaryJson(summary),
       reasons: [...last.result.reasons, ...gaps],
       causes: gaps.length === 0 ? last.result.causes : causes,
       tests: runs.map(testJson),
     },
     cases: gaps.length === 0 ? cases : [...cases, incompleteCase(cases[0]!.subject, 'all seeds', gaps)],
+    summary,
   };
 }
 

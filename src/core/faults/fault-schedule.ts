@@ -49,3 +49,5 @@ export function entryLocation({ file }: FaultSchedule, { line, atS }: ScheduledF
 export function scheduledEndNs({ atS, forS }: ScheduledFault): number {
   return Math.round(atS * 1e9) + Math.round(forS * 1e9);
 }
+
+export const WAS_SKIPPED = 'was skipped, because its nemesis could not inject it at that time';

@@ -35,25 +35,7 @@ export interface EgressEvidence {
   readonly gaps: readonly EgressGap[];
 }
 
-/**
- * These warnings accompany every verdict, because they concern what the run may have changed. Each outcome
- * has one warning, since a soak merges warnings that differ only in their numbers.
- */
-export function egressWarnings(egress: EgressEvidence | undefined): string[] {
-  if (egress === undefined) return [];
-  const warning = (outcome: OutsideDestination['outcome'], start: string): string[] => {
-    const own = egress.destinations.filter((each) => each.outcome === outcome);
-    return own.length === 0 ? [] : [`${start} ${describeConnections(own)}`];
-  };
-  return [
-    ...egress.gaps.map(gapWarning),
-    ...warning('allowed', 'the run allowed'),
-    ...warning('shared', 'as "share" requests, the run allowed'),
-    ...warning('blocked', 'the run blocked'),
-  ];
-}
-
-export function gapWarning({ subject, reason }: EgressGap): string {
+export function gapText({ subject, reason }: EgressGap): string {
   return (
     `the outgoing connections of ${subject} are neither blocked nor listed, so they can change real data ` +
     `outside the run (--set egress=block rejects such a run): ${reason}`

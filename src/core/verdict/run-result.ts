@@ -7,6 +7,7 @@ import type { Fingerprint } from '../fingerprint.ts';
 import type { RecoveryNotes } from '../liveness/declared-bounds.ts';
 import type { NodeOutage } from '../outage.ts';
 import type { Scenario } from '../scenario.ts';
+import type { Warning } from '../warnings/warning.ts';
 import type { Reason } from './reason.ts';
 import type { RunEvidence } from './run-evidence.ts';
 import type { CheckResult, Verdict } from './verdict.ts';
@@ -42,6 +43,8 @@ export interface RunResult extends RecoveryNotes {
   readonly evidence?: RunEvidence;
   /** What limits the meaning of a verdict that is not invalid. Missing in runs of older releases. */
   readonly warnings?: readonly string[];
+  /** The same warnings with their codes. Missing in runs of older releases. */
+  readonly warningDetails?: readonly Warning[];
   readonly scenario: Scenario;
   /** Sixteen hex digits; null unless the deployment is deterministic. */
   readonly traceHash: string | null;

@@ -6,6 +6,7 @@
 import type { AssertionSummary } from '../assertion.ts';
 import type { Crash } from '../crash.ts';
 import type { Key, OpExchange, ProcessId } from '../history/op.ts';
+import type { Warning } from '../warnings/warning.ts';
 import type { AnomalyTraits } from './anomaly-traits.ts';
 
 /** Valid, invalid, or unknown if the evidence does not decide. */
@@ -162,6 +163,8 @@ export interface CheckResult {
   readonly examined?: Examined;
   /** Sentences that limit what a valid verdict means. They are shown beside the verdict. */
   readonly warnings?: readonly string[];
+  /** The same warnings with their codes. The bundled checkers set it; a user's checker need not. */
+  readonly warningDetails?: readonly Warning[];
   /** Statistics of the check. Must be JSON-serializable. */
   readonly stats?: Readonly<Record<string, unknown>>;
   readonly plots?: readonly Plot[];

@@ -6,7 +6,7 @@ import {
   describeConnections,
   type EgressEvidence,
   type EgressGap,
-  gapWarning,
+  gapText,
   type OutsideDestination,
 } from '../../core/verdict/egress.ts';
 import type { BackendSpec } from '../linux/backend.ts';
@@ -68,7 +68,7 @@ export class Egress {
   reportGap(subject: string, reason: string): void {
     if (this.blocksAll)
       throw new BadInputError('no-capability', `egress=block cannot be enforced for ${subject}: ${reason}`);
-    const warning = gapWarning({ subject, reason });
+    const warning = gapText({ subject, reason });
     if (!this.#gaps.has(warning)) this.#spec.onWarning?.(`warning: ${warning}`);
     this.#gaps.set(warning, { subject, reason });
   }

@@ -8,7 +8,8 @@ import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../../core/verdict/run-result.ts';
-import { checkerWarnings } from '../../core/verdict/warnings.ts';
+import { checkerWarnings } from '../../core/warnings/of-results.ts';
+import { type Warning, warningFields } from '../../core/warnings/warning.ts';
 import { countOutcomes } from '../../run/analysis.ts';
 import { createDirectory } from '../../store/create-directory.ts';
 import { guarded } from '../../store/file-errors.ts';
@@ -59,7 +60,7 @@ export function notesOf({ subject, found }: Pick<CheckReportRequest, 'subject' |
 export function warningsOf({
   subject: { run },
   found,
-}: Pick<CheckReportRequest, 'subject' | 'found'>): string[] {
+}: Pick<CheckReportRequest, 'subject' | 'found'>): Warning[] {
   const { valid, results, faults } = found;
   return run === undefined
     ? checkerWarnings(valid, results)
@@ -73,7 +74,7 @@ async function resultOf({ subject, found, reproduce, elapsedMs }: CheckReportReq
   const verdict = {
     valid,
     reasons,
-    warnings,
+    ...warningFields(warnings),
     ...(found.causes && { causes: found.causes }),
     results,
     faults,

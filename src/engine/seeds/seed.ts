@@ -16,6 +16,7 @@ import {
 } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
+import { warningFields } from '../../core/warnings/warning.ts';
 import { failingOnErrors } from '../../run/checks.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
@@ -32,8 +33,7 @@ import { writeCoverageOf } from '../coverage/write-coverage.ts';
 import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
-import { commonWarnings } from '../run-warnings.ts';
-import { scheduleWarnings } from '../schedule-warnings.ts';
+import { warningsOfSeed } from '../run-warnings.ts';
 import { burstGapOf } from '../search/burst-gap.ts';
 import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
@@ -310,10 +310,7 @@ export function seedResultOf(
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const { egress } = outcome.evidence;
-  const warnings = [
-    ...commonWarnings(valid, outcome),
-    ...(warnsOfSchedule ? scheduleWarnings(valid, outcome) : []),
-  ];
+  const warnings = warningsOfSeed(valid, outcome, warnsOfSchedule);
   const probes = probesOf(outcome);
   const burstGap = valid === true ? burstGapOf(outcome) : undefined;
   const { fileCalls = {} } = outcome;
@@ -327,7 +324,7 @@ export function seedResultOf(
     reasons,
     causes,
     idleNemeses,
-    ...(warnings.length > 0 && { warnings }),
+    ...(warnings.length > 0 && warningFields(warnings)),
     ...(burstGap !== undefined && { burstGap }),
     ...(egress !== undefined && { egress }),
     ...recoveryNotes(outcome),

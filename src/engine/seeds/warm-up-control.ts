@@ -3,6 +3,7 @@
  * One history cannot tell that from a deadlock that the load has caused. A control run can: under a light
  * load, a warm-up occurs too and then ends for good, whereas a deadlock is absent or lasts.
  */
+
 import { isDeliberate } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
 import { REQUESTS_MIN } from '../../core/liveness/excuses.ts';
@@ -14,8 +15,9 @@ import { NS_PER_MS, NS_PER_S } from '../../core/time.ts';
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
+import { warning, withWarnings } from '../../core/warnings/warning.ts';
 import { withoutNemeses } from '../../rca/variants.ts';
-import { warmUpExcuse, withExcuses } from '../../run/excuses/excuses.ts';
+import { withExcuses } from '../../run/excuses/excuses.ts';
 import type { RunOutcome } from '../../run.ts';
 import { anomaliesOf, excusedField, type SeedResult } from '../../views/seed.ts';
 import { PROMPT_MS, WARM_UP_S_MAX } from '../search/warm-up.ts';
@@ -63,13 +65,12 @@ export async function explainingWarmUpMs(
 /** Such a seed has tested nothing, so it does not count if another seed is valid. */
 export function excusedByWarmUp(seed: SeedResult, failed: FailedRun, warmUpMs: number): SeedResult {
   const results = withExcuses(failed.results, { ...failed, warmUpMs });
-  const message = warmUpExcuse(warmUpMs);
+  const warmUp = warning('warm-up', { warmUpMs });
   return {
-    ...seed,
-    ...reasoned([{ code: 'untested', message }]),
+    ...withWarnings(seed, [warmUp]),
+    ...reasoned([{ code: 'untested', message: warmUp.message }]),
     anomalies: anomaliesOf(results),
     ...excusedField(results),
-    warnings: [...(seed.warnings ?? []), message],
     ...(seed.coverage && { coverage: { ...seed.coverage, warmUpMs } }),
   };
 }

@@ -7,14 +7,15 @@ import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { mergedRecoveryNotes } from '../../core/liveness/declared-bounds.ts';
 import { mergeVerdicts } from '../../core/verdict/verdict.ts';
+import { type Warning, warning, warningFields, warningsIn } from '../../core/warnings/warning.ts';
 import { FILES } from '../../store/run-directory.ts';
-import { displayPath, plural } from '../../text/format.ts';
+import { displayPath } from '../../text/format.ts';
 import { cellWarnings } from '../../text/suite/cell-warnings.ts';
-import { seedEgressWarnings } from '../../text/warnings.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { probesOfAll } from '../../views/probes.ts';
-import { recoveryWarnings, warningsBesideSlowRecovery } from '../../views/recovery.ts';
+import { recoveryWarnings, warningsBesideSlowRecovery } from '../../views/run-warnings.ts';
 import { totalsOf } from '../../views/seed.ts';
+import { summarizeSeeds } from '../../views/seeds-summary.ts';
 import {
   bisectableOf,
   type CellChange,
@@ -27,7 +28,6 @@ import {
 } from '../../views/suite.ts';
 import type { TrackedFailure } from '../../views/suite-history.ts';
 import { cellName } from '../../views/suite-names.ts';
-import { warningsOfCell } from '../run-warnings.ts';
 import { type Baseline, isCleanCommit } from './baseline.ts';
 import { type CellVerdict, cellVerdicts, resultsIn, type StoredResults } from './cell-outcome.ts';
 import { coverageOf } from './coverage.ts';
@@ -135,12 +135,12 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     cells,
     failures: failures.toSorted((a, b) => rank(a) - rank(b)),
     troubles: [...errors, ...all.filter(isError).map(errorOf)],
-    warnings: [
+    ...warningFields([
       ...warningsOf(stored, verdicts, remembered),
       ...(wasStopped ? [] : budgetWarning(verdicts)),
       ...recoveryWarnings({ slowestRecovery }),
       ...cellWarnings(cells.map((cell) => ({ id: cell.id, warnings: warningsBesideSlowRecovery(cell) }))),
-    ],
+    ]),
     ...(slowestRecovery && { slowestRecovery }),
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
@@ -281,11 +281,15 @@ function cellOutcome(
   const [lead] = valid === 'unknown' ? [] : own.toSorted((a, b) => rank(a) - rank(b));
   const results = resultsIn(lines);
   const before = previous?.cells.find((each) => each.id === id);
-  const { slowestRecovery, keptBounds } = mergedRecoveryNotes(results);
-  const warnings =
-    lead || isRegression
-      ? [...recoveryWarnings({ slowestRecovery }), ...seedEgressWarnings(results)]
-      : warningsOfCell(results, cell.drawsFaults === true);
+  const totalMs = (field: 'downMs' | 'underFaultsMs'): number =>
+    results.reduce((sum, { faultCoverage }) => sum + (faultCoverage?.[field] ?? 0), 0);
+  const { warningDetails, slowestRecovery, keptBounds } = summarizeSeeds({
+    // A regression tests only its own failure, so its other weaknesses do not matter either.
+    valid: lead || isRegression ? false : valid,
+    seeds: results,
+    downtime: { downMs: totalMs('downMs'), underFaultsMs: totalMs('underFaultsMs') },
+    drawsFaults: cell.drawsFaults,
+  });
   const evidence = lead
     ? {
         valid: false,
@@ -304,7 +308,7 @@ function cellOutcome(
   return {
     ...{ id, row, column, isRegression, seeds },
     ...evidence,
-    ...(warnings.length > 0 && { warnings }),
+    ...(warningDetails.length > 0 && warningFields(warningDetails)),
     ...(slowestRecovery && { slowestRecovery }),
     ...(keptBounds && { keptBounds }),
     isNew: lead?.isNew === true && lead.failure.acknowledged === null,
@@ -328,30 +332,26 @@ function warningsOf(
   { head }: SuiteResults,
   verdicts: readonly CellVerdict[],
   tracked: readonly TrackedFailure[],
-): string[] {
-  const lapseText = ({ signature, fixedIn }: TrackedFailure) =>
-    fixedIn === null
-      ? `the acknowledgement of ${signature} lapsed when it was called fixed; change its reason to renew it`
-      : `${signature} is fixed, so its acknowledgement no longer applies; remove it from "acknowledged"`;
+): Warning[] {
   return [
-    ...(head.warnings ?? []),
-    ...tracked.filter(({ lapsedReason }) => lapsedReason !== undefined).map(lapseText),
+    ...warningsIn(head),
+    ...tracked
+      .filter(({ lapsedReason }) => lapsedReason !== undefined)
+      .map(({ signature: subject, fixedIn }) =>
+        warning('acknowledgement-lapsed', { subject, isFixed: fixedIn !== null }),
+      ),
     ...verdicts
       .filter(({ isCutShort }) => isCutShort)
-      .map(
-        ({ cell }) =>
-          `${cellName(cell.id)} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`,
+      .map(({ cell }) =>
+        warning('case-stopped-early', { subject: cellName(cell.id), seeds: KNOWN_SEEDS_MAX }),
       ),
   ];
 }
 
-function budgetWarning(verdicts: readonly CellVerdict[]): string[] {
-  const count = verdicts.filter(({ isUnfinished }) => isUnfinished).length;
-  if (count === 0) return [];
-  const regressions = verdicts.some(({ cell }) => cell.isRegression)
-    ? '; regressions and their variants run first, within the same budget'
-    : '';
-  return [`the budget ran out with ${plural(count, 'test case')} unfinished; raise "budget"${regressions}`];
+function budgetWarning(verdicts: readonly CellVerdict[]): Warning[] {
+  const cases = verdicts.filter(({ isUnfinished }) => isUnfinished).length;
+  const hasRegressions = verdicts.some(({ cell }) => cell.isRegression);
+  return cases === 0 ? [] : [warning('budget-spent', { cases, hasRegressions })];
 }
 
 function errorOf({ cell, place, trouble, reproduce }: UnitLine & UnitError): SuiteError {

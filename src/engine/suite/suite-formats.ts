@@ -14,6 +14,7 @@ import {
   REPRODUCTION_FORMAT,
   SCENARIO_FORMAT,
   verdict,
+  WARNING_FIELDS,
 } from '../../store/run-formats.ts';
 import type { StoredFormat } from '../../store/stored-json.ts';
 import { SUITE_VERSION, type SuiteOutcome } from '../../views/suite.ts';
@@ -162,7 +163,7 @@ const resultLine = v.pipe(
     scenario: SCENARIO_FORMAT.schema,
     valid: verdict,
     reasons: strings,
-    warnings: v.optional(strings),
+    ...WARNING_FIELDS,
     egress: v.optional(EGRESS_EVIDENCE),
     ...RECOVERY_NOTES,
     causes,

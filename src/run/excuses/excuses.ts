@@ -2,9 +2,11 @@
  * The circumstances under which anomalies prove nothing against the system. If one excuse explains every
  * anomaly of a result, that result becomes unknown, and keeps the anomalies under `excused`.
  */
+
 import type { History } from '../../core/history/history.ts';
 import type { RunEvidence } from '../../core/verdict/run-evidence.ts';
 import type { CheckResult, ExcuseCode } from '../../core/verdict/verdict.ts';
+import { warning } from '../../core/warnings/warning.ts';
 import type { Checks } from '../checks.ts';
 import { blockedExcuse } from './blocked-connections.ts';
 import { starvationExcuse } from './starvation.ts';
@@ -36,7 +38,8 @@ const EXCUSES: Readonly<Record<ExcuseCode, Excuse>> = {
     blockedExcuse(anomalies, history, evidence.egress),
   starvation: ({ anomalies }, { history, evidence }) =>
     starvationExcuse(anomalies, history, evidence.starved),
-  'warm-up': (_result, { warmUpMs }) => (warmUpMs === undefined ? undefined : warmUpExcuse(warmUpMs)),
+  'warm-up': (_result, { warmUpMs }) =>
+    warmUpMs === undefined ? undefined : warning('warm-up', { warmUpMs }).message,
 };
 
 export function withExcuses(results: readonly CheckResult[], circumstances: Circumstances): CheckResult[] {
@@ -51,11 +54,4 @@ export function withExcuses(results: readonly CheckResult[], circumstances: Circ
     }
     return result;
   });
-}
-
-export function warmUpExcuse(warmUpMs: number): string {
-  return (
-    `the system failed requests for its first ${Math.round(warmUpMs / 1000)} s, also under a light load, and ` +
-    'then kept serving, so the seed met only its warm-up; make `ready` or `setUp` wait until it serves'
-  );
 }

@@ -1,18 +1,18 @@
 /** One checked run or history, as every command hands it to every result format. */
+
 import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type Warned, warningKey, warningsIn, withWarnings } from '../../core/warnings/warning.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 
-export interface Case {
+export interface Case extends Warned {
   /** What was tested: `raft register on sim`. */
   readonly subject: string;
   /** Which of its runs: `seed 7`, or the name of a history file. */
   readonly name: string;
   readonly valid: Verdict;
   readonly reasons: readonly string[];
-  /** What limits the meaning of the verdict. */
-  readonly warnings?: readonly string[] | undefined;
   /** One of the warnings describes it. */
   readonly slowestRecovery?: SlowRecovery | undefined;
   /** It does not count towards the verdict of the command. */
@@ -30,11 +30,12 @@ export type CaseFiles = Pick<Case, 'run' | 'report'>;
 
 type Checked = Pick<
   RunResult | SeedResult,
-  'scenario' | 'valid' | 'reasons' | 'warnings' | 'slowestRecovery' | 'durationMs' | 'reproduce'
+  'scenario' | 'valid' | 'reasons' | keyof Warned | 'slowestRecovery' | 'durationMs' | 'reproduce'
 >;
 
 export function caseOf(checked: Checked, files: CaseFiles = { run: null, report: null }): Case {
-  const { scenario, valid, reasons, warnings, slowestRecovery, durationMs, reproduce } = checked;
+  const { scenario, valid, reasons, warnings, warningDetails, slowestRecovery, durationMs, reproduce } =
+    checked;
   const { target, workload, bug, on, seed } = scenario;
   const subject = `${target} ${workload}${bug === null ? '' : ` with bug ${bug}`} on ${on}`;
   return {
@@ -43,6 +44,7 @@ export function caseOf(checked: Checked, files: CaseFiles = { run: null, report:
     valid,
     reasons,
     warnings,
+    warningDetails,
     slowestRecovery,
     durationMs,
     reproduce,
@@ -81,4 +83,13 @@ export function linesOf({ reasons, reproduce, run, report }: Case): string[] {
     ...(run === null ? [] : [`run: ${run}`]),
     ...(report === null ? [] : [`report: ${report}`]),
   ];
+}
+
+/** For a format without a place for the whole command: each case gets the warnings that no case has. */
+export function withCommonWarnings(cases: readonly Case[], summary: Warned = {}): Case[] {
+  const covered = new Set(cases.flatMap(warningsIn).map(warningKey));
+  const common = warningsIn(summary).filter(
+    (each) => each.code !== 'in-more-cases' && !covered.has(warningKey(each)),
+  );
+  return cases.map((each) => withWarnings(each, common));
 }

@@ -1,8 +1,12 @@
 /** Results as Markdown: failures first, each with its reproduce command. */
+
 import { mergedRecoveryNotes, type RecoveryNotes } from '../../core/liveness/declared-bounds.ts';
-import { slowRecoveryText, warningsBesideSlowRecovery } from '../../views/recovery.ts';
+import { slowRecoveryText } from '../../core/liveness/recovery-text.ts';
+import type { Warned } from '../../core/warnings/warning.ts';
+import { warningsBesideSlowRecovery } from '../../views/run-warnings.ts';
+import { mergedWarnings } from '../../views/seeds-summary.ts';
 import { grouped, plural, verdictWord } from '../format.ts';
-import { mergedWarnings, qualifiedVerdict } from '../warnings.ts';
+import { qualifiedVerdict } from '../warnings.ts';
 import { type Case, whyOf } from './case.ts';
 import { fenced, inert } from './markdown-text.ts';
 
@@ -10,20 +14,22 @@ import { fenced, inert } from './markdown-text.ts';
 const SHOWN_MAX = 10;
 const MARKS = { true: '✅', false: '❌', unknown: '❔' } as const;
 
-export function markdownOf(cases: readonly Case[]): string {
+/** Without a summary, as for several history files, the warnings are those of the cases. */
+export function markdownOf(cases: readonly Case[], summary?: Warned & RecoveryNotes): string {
   const failed = cases.filter(({ valid }) => valid === false);
   const unknown = cases.filter(({ valid, isSkipped }) => valid === 'unknown' && !isSkipped);
   const worst = failed[0] ?? unknown[0] ?? cases.find(({ isSkipped }) => !isSkipped);
   if (worst === undefined) return '### faultline: nothing was checked\n';
   const shown = [...failed, ...unknown].slice(0, SHOWN_MAX);
   const left = failed.length + unknown.length - shown.length;
+  const warnings = summary
+    ? warningsBesideSlowRecovery(summary)
+    : mergedWarnings(cases.map((each) => ({ name: each.name, warnings: warningsBesideSlowRecovery(each) })));
   const parts = [
     `### ${markOf(worst)} ${qualifiedVerdict(worst.valid, cases)}: ${inert(worst.subject)}`,
     sumOf(cases),
-    ...slowRecoveryParts(mergedRecoveryNotes(cases)),
-    ...mergedWarnings(cases.map((each) => ({ ...each, warnings: warningsBesideSlowRecovery(each) })))
-      .slice(0, SHOWN_MAX)
-      .map((warning) => `⚠️ **Warning**: ${inert(warning)}`),
+    ...slowRecoveryParts(summary ?? mergedRecoveryNotes(cases)),
+    ...warnings.map(({ message }) => `⚠️ **Warning**: ${inert(message)}`),
     ...shown.map(detailsOf),
     ...(left === 0 ? [] : [`and ${grouped(left)} more`]),
   ];

@@ -1,30 +1,32 @@
 /** The warnings and kept bounds of a suite's cells. Each line names the cell that its figures belong to. */
+
 import { keptBoundsText } from '../../core/liveness/declared-bounds.ts';
+import { type Warning, warning, warningKey } from '../../core/warnings/warning.ts';
 import type { CellOutcome } from '../../views/suite.ts';
 import { cellName } from '../../views/suite-names.ts';
-import { plural } from '../format.ts';
-import { warningKind } from '../warnings.ts';
 
 /** For each kind of warning. More would bury the failures of a large suite. */
 const LISTED_MAX = 3;
 
-export function cellWarnings(cells: readonly Pick<CellOutcome, 'id' | 'warnings'>[]): string[] {
-  const kinds = new Map<string, Map<string, string>>();
-  for (const { id, warnings = [] } of cells) {
-    for (const text of warnings) {
-      const kind = warningKind(text);
-      const byCell = kinds.get(kind) ?? new Map<string, string>();
-      if (!byCell.has(id)) kinds.set(kind, byCell.set(id, text));
+export function cellWarnings(
+  cells: readonly { readonly id: string; readonly warnings: readonly Warning[] }[],
+): Warning[] {
+  const kinds = new Map<string, Map<string, Warning>>();
+  for (const { id, warnings } of cells) {
+    for (const each of warnings) {
+      const byCell = kinds.get(warningKey(each)) ?? new Map<string, Warning>();
+      if (!byCell.has(id)) kinds.set(warningKey(each), byCell.set(id, each));
     }
   }
   return [...kinds.values()].flatMap((byCell) => {
-    const texts = new Set(byCell.values());
-    if (texts.size === 1 && byCell.size === cells.length) return [...texts];
-    const lines = [...byCell].slice(0, LISTED_MAX).map(([id, text]) => `${cellName(id)}: ${text}`);
-    const more = byCell.size - lines.length;
-    return more === 0
-      ? lines
-      : [...lines, `the previous warning also applies to ${plural(more, 'more test case')}`];
+    const [first, ...others] = [...byCell.values()] as [Warning, ...Warning[]];
+    if (byCell.size === cells.length && others.every(({ message }) => message === first.message))
+      return first;
+    const listed = [...byCell]
+      .slice(0, LISTED_MAX)
+      .map(([id, each]) => ({ ...each, message: `${cellName(id)}: ${each.message}` }));
+    const cases = byCell.size - listed.length;
+    return cases === 0 ? listed : [...listed, warning('in-more-cases', { subject: first.code, cases })];
   });
 }
 

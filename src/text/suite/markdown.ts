@@ -1,7 +1,7 @@
 /** A suite as Markdown: the summary of a CI job, with new failures first, and an issue text per failure. */
 
 import type { Reproduction } from '../../core/reproduction.ts';
-import { warningsBesideSlowRecovery } from '../../views/recovery.ts';
+import { warningsBesideSlowRecovery } from '../../views/run-warnings.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
@@ -52,7 +52,10 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
     `### ${markOf({ valid })} ${qualifiedVerdict(valid, ownCells(outcome))}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
     ...slowRecoveryParts(outcome),
-    ...section('Warnings', warningsBesideSlowRecovery(outcome)),
+    ...section(
+      'Warnings',
+      warningsBesideSlowRecovery(outcome).map(({ message }) => message),
+    ),
     ...section('Bounds that were kept', keptBoundLines(ownCells(outcome))),
     ...listed(failures, (failure) => [
       `#### ${headingOf(failure)}: ${inert(titleOf(failure))}`,

@@ -54,7 +54,7 @@ export function runView(page: Extract<SitePage, { kind: 'run' }>, links: Links) 
 
 function headlineOf({ run, result, progress }: Extract<SitePage, { kind: 'run' }>): string {
   if (run.valid === true)
-    return isLivenessOnly(result?.warnings)
+    return isLivenessOnly(result ?? {})
       ? 'Liveness only: the services are up at the end'
       : 'All checkers passed';
   if (run.valid !== null) return reasonText(run) ?? 'No reason was given';

@@ -3,7 +3,7 @@
 import type { DiskDamage, DiskFaults, Effect, Repair } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CheckResult } from '../../../core/verdict/verdict.ts';
-import { UNSYNCED_DATA } from '../../../core/verdict/warnings.ts';
+import { UNSYNCED_DATA } from '../../../core/warnings/of-results.ts';
 import { AgentDiskFaults } from '../../linux/agent-disk.ts';
 import type { QuietPeriods } from '../../project/quiet-periods.ts';
 import type { ServiceNode } from '../service-node.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkerWarnings, singleRunWarnings } from '../../../core/verdict/warnings.ts';
+import { checkerWarnings, singleRunWarnings } from '../../../core/warnings/of-results.ts';
 import { unsyncedDataResult } from './unsynced-data.ts';
 
 const LOAD_START_NS = 10;

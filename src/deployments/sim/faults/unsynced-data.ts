@@ -2,8 +2,10 @@
  * A power failure takes effect as soon as it stops a node, even if it loses nothing that a client then reads.
  * A short run can therefore pass a server that is not durable. This result says when the disks suggest that.
  */
+
 import type { CheckResult } from '../../../core/verdict/verdict.ts';
-import { UNSYNCED_DATA } from '../../../core/verdict/warnings.ts';
+import { UNSYNCED_DATA } from '../../../core/warnings/of-results.ts';
+import { warning, withWarnings } from '../../../core/warnings/warning.ts';
 import type { Storage } from '../../../sim/storage.ts';
 
 export type DiskRecord = Pick<
@@ -23,10 +25,8 @@ export function unsyncedDataResult(
   const hasWritten = hadUnsyncedData || disks.some(({ writtenNs }) => writtenNs > loadStartNs);
   const result = { checker: UNSYNCED_DATA, valid: true, anomalies: [] };
   if (hasWritten && disks.every(({ syncedNs }) => syncedNs <= loadStartNs)) {
-    const warning =
-      'the nodes wrote files but never synced one under load, so a power failure can lose what they wrote; ' +
-      `${STRONGER}, or use a --workload that reads every write back, such as set`;
-    return { ...result, summary: 'no node synced a file under load', warnings: [warning] };
+    const summary = 'no node synced a file under load';
+    return withWarnings<CheckResult>({ ...result, summary }, [warning('never-synced', { advice: STRONGER })]);
   }
   if (!hadUnsyncedData || disks.some(({ lostBytes }) => lostBytes > 0)) return undefined;
   // Some seeds of every soak are this lucky, so only a single run shows this warning.

@@ -1,22 +1,8 @@
-/** The warnings about slow recoveries and untested bounds, which read the same in every output. */
-import type { RecoveryNotes, SlowRecovery, UntestedBound } from '../core/liveness/declared-bounds.ts';
-import { clipped } from '../core/wording.ts';
+/** The texts about slow recoveries and untested bounds, which read the same in every output. */
+import { clipped } from '../wording.ts';
+import type { SlowRecovery, UntestedBound } from './declared-bounds.ts';
 
 const ERROR_CHARS_MAX = 200;
-
-export function recoveryWarnings({ slowestRecovery: slow, untestedBounds = [] }: RecoveryNotes): string[] {
-  const untested = untestedBounds.map(untestedWarning);
-  return slow === undefined ? untested : [`${slowRecoveryText(slow)} ${slow.reproduce}`, ...untested];
-}
-
-/** For an output that sets the command apart, or that names only the slowest recovery of many runs. */
-export function warningsBesideSlowRecovery({
-  warnings = [],
-  slowestRecovery,
-}: RecoveryNotes & { readonly warnings?: readonly string[] | undefined }): string[] {
-  const [own] = recoveryWarnings({ slowestRecovery });
-  return warnings.filter((warning) => warning !== own);
-}
 
 /** The warning up to its command. */
 export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }: SlowRecovery): string {
@@ -53,7 +39,7 @@ function obstacleText(obstacle: NonNullable<UntestedBound['obstacle']>): string 
   }
 }
 
-function untestedWarning({ kind, role, withinS, nodes, command, obstacle }: UntestedBound): string {
+export function untestedBoundText({ kind, role, withinS, nodes, command, obstacle }: UntestedBound): string {
   if (obstacle !== undefined) return `the ${kind} bound of ${withinS} s ${obstacleText(obstacle)}`;
   const node = role === undefined ? 'one node of the full cluster' : `one node of ${role}`;
   const needs =

@@ -1,0 +1,44 @@
+/** The warnings about a soak or a suite as a whole. */
+import { counted, grouped } from '../wording.ts';
+import type { About, WarningRows } from './row.ts';
+
+export const SEARCH_WARNINGS = {
+  'few-writes': {
+    text: ({ seeds, seedsWithFaults }: { seeds: number; seedsWithFaults: number }) =>
+      `in ${grouped(seeds)} of ${counted(seedsWithFaults, 'seed')} with faults, hardly a write succeeded before ` +
+      'the recovery, so little was tested; if the system starts slowly, run more seeds or pass --load-delay',
+  },
+  'recipe-inapplicable': {
+    text: ({ subject, reason }: About & { reason: string }) =>
+      `the recipe ${subject} does not apply, because ${reason}`,
+  },
+  // A checker's advice applies to the command of one seed, because options of the load rule out the recipe.
+  'recipe-missed-purpose': {
+    text: (data: About & { seed: number; gap: string; command: string | undefined }) =>
+      `the recipe ${data.subject} does not count as run: in seed ${data.seed}, ${data.gap}` +
+      (data.command === undefined ? '' : `; to test more, adjust this command: ${data.command}`),
+  },
+  'recipes-untried': {
+    text: ({ recipes }: { recipes: readonly string[] }) =>
+      `the soak ended before it had tried these recipes: ${recipes.join(', ')}; run more seeds`,
+  },
+  'acknowledgement-lapsed': {
+    text: ({ subject, isFixed }: About & { isFixed: boolean }) =>
+      isFixed
+        ? `${subject} is fixed, so its acknowledgement no longer applies; remove it from "acknowledged"`
+        : `the acknowledgement of ${subject} lapsed when it was called fixed; change its reason to renew it`,
+  },
+  'case-stopped-early': {
+    text: ({ subject, seeds }: About & { seeds: number }) =>
+      `${subject} stopped early, after ${seeds} seeds with known failures`,
+  },
+  'budget-spent': {
+    text: ({ cases, hasRegressions }: { cases: number; hasRegressions: boolean }) =>
+      `the budget ran out with ${counted(cases, 'test case')} unfinished; raise "budget"` +
+      (hasRegressions ? '; regressions and their variants run first, within the same budget' : ''),
+  },
+  'in-more-cases': {
+    text: ({ cases }: About & { cases: number }) =>
+      `the previous warning also applies to ${counted(cases, 'more test case')}`,
+  },
+} as const satisfies WarningRows;
