@@ -11,7 +11,7 @@ it('leaves a result alone if at most half of the history is excused', () => {
 });
 
 it('adds a warning if most of the history is excused', () => {
-  expect(withExcused({ ...VALID, warnings: ['other'] }, excuse(6))).toEqual({
+  expect(withExcused({ ...VALID, warnings: ['other'] }, excuse(6))).toMatchObject({
     ...VALID,
     warnings: ['other', 'reason; advice'],
   });
@@ -22,7 +22,7 @@ it('is unknown if all of the history is excused, unless a larger error would hav
     valid: 'unknown',
     summary: 'reason, so nothing was verified; advice',
   });
-  expect(withExcused(VALID, { ...excuse(10), findsLargerErrors: true })).toEqual({
+  expect(withExcused(VALID, { ...excuse(10), findsLargerErrors: true })).toMatchObject({
     ...VALID,
     warnings: ['reason; advice'],
   });

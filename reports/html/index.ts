@@ -93,6 +93,7 @@ async function render(input: ReportInput): Promise<string> {
     assertions: assertionsOf(result),
     factsTitle: input.source === undefined ? 'Scenario' : 'History',
     facts: input.source === undefined ? scenarioFacts(result.scenario) : sourceFacts(input.source),
+    resourcesYaml: input.resourcesYaml ?? null,
     provenance: provenanceFacts(result),
     logs: nodeLogsOf(logs, witness),
   };

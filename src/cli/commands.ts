@@ -11,6 +11,7 @@ import {
   RESULTS_OPTION,
   RUN_DOC,
   RUNS_OPTION,
+  VERBOSE_OPTION,
 } from './options/common-options.ts';
 import { HOST_OPTIONS } from './options/host-options.ts';
 import { KUBERNETES_OPTIONS } from './options/kubernetes-options.ts';
@@ -88,6 +89,7 @@ const test: CommandSpec = {
         takes: '[HOST:]PORT',
         doc: 'Serve Prometheus metrics of operations and faults during the run',
       },
+      ...VERBOSE_OPTION,
       ...RESULTS_OPTION,
       ...CONFIG_OPTION,
       ...MODULE_OPTION,
@@ -172,6 +174,7 @@ const soak: CommandSpec = {
         takes: 'NAMES',
         doc: 'The native programs whose unused functions are listed, or none (default: those that you built)',
       },
+      ...VERBOSE_OPTION,
       ...RESULTS_OPTION,
       ...CONFIG_OPTION,
       ...RUNS_OPTION,
@@ -203,6 +206,7 @@ const replay: CommandSpec = {
   groups: {
     'Replay:': {
       save: { doc: 'Store the replayed run too, with its report' },
+      ...VERBOSE_OPTION,
       ...RESULTS_OPTION,
       ...MODULE_OPTION,
       ...RUNS_OPTION,

@@ -9,7 +9,7 @@ import { SeedProgress } from './progress/seed-progress.ts';
 import { shrinkProgress } from './progress/shrink-progress.ts';
 import { stepProgress } from './progress/step-progress.ts';
 
-export function contextOf(session: Session): Context {
+export function contextOf(session: Session, { isVerbose = false } = {}): Context {
   const {
     terminal,
     interrupt,
@@ -20,7 +20,7 @@ export function contextOf(session: Session): Context {
   const { signal } = interrupt;
   const observer: Observer = {
     note: (message) => terminal.note(message),
-    listing: (lines) => terminal.verbatim(lines.join('\n'), 'stderr'),
+    ...(isVerbose && { listing: (lines) => terminal.verbatim(lines.join('\n'), 'stderr') }),
     trackRun(scenario, position) {
       terminal.note(announcement(scenario, position));
       return new RunProgress(scenario, terminal, signal);

@@ -2,6 +2,7 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { resourcesYaml } from '../catalog/resources-yaml.ts';
 import type { Catalog } from '../catalog.ts';
 import { conclusionOfRun } from '../rca/conclusion/conclusion.ts';
 import { writeContained } from '../store/contained-file.ts';
@@ -72,6 +73,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
   const cause =
     input.cause ??
     (isFailedRun && input.dir !== undefined ? preliminaryCause({ ...input, dir: input.dir }) : undefined);
+  const { resources } = input.result.scenario;
   // A relative path keeps the suggested commands valid when the project moves.
   const dir = input.dir === undefined ? {} : { dir: displayPath(input.dir) };
   return {
@@ -79,6 +81,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
     text: await plugin.render({
       ...input,
       ...dir,
+      ...(resources && { resourcesYaml: await resourcesYaml(resources) }),
       ...(isFailedRun && { conclusion: conclusionOfRun(input) }),
       ...(cause && { cause: withKnownCauseFirst(cause) }),
       ...(messages && { messages }),

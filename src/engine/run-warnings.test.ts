@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import { History } from '../core/history/history.ts';
 import { warningsOfRun } from './run-warnings.ts';
 
+const messagesOf = (valid, run) => warningsOfRun(valid, run).map(({ message }) => message);
+
 it.each([
   [[50], [expect.stringContaining('only a restart between requests')]],
   [[5], []],
@@ -11,7 +13,7 @@ it.each([
   const history = History.of([0, 100].flatMap((ms) => [read('invoke', ms), read('ok', ms + 10)]));
   const kill = { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {} };
   const faults = times.map((atMs) => ({ ...kill, atMs, untilMs: atMs + 10 }));
-  expect(warningsOfRun(true, { scenario: { rate: 10 }, history, faults, results: [] })).toEqual(warnings);
+  expect(messagesOf(true, { scenario: { rate: 10 }, history, faults, results: [] })).toEqual(warnings);
 });
 
 it('advises a longer run if its only fault kept the system down', () => {
@@ -23,7 +25,7 @@ it('advises a longer run if its only fault kept the system down', () => {
   const faults = [
     { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {}, atMs: 50, untilMs: 2050 },
   ];
-  const warnings = warningsOfRun(true, { scenario: { rate: 10, nodes: 3 }, history, faults, results: [] });
+  const warnings = messagesOf(true, { scenario: { rate: 10, nodes: 3 }, history, faults, results: [] });
   expect(warnings).toEqual([
     expect.stringContaining('raise --time-limit, because the run had only one fault'),
   ]);
@@ -34,10 +36,10 @@ it.each([
   ['shrunk.json', []],
 ])('shows the notes of learning unless a file is replayed: %s', (file, warnings) => {
   const scenario = { file, learning: { notes: ['a read was stale'] } };
-  expect(warningsOfRun(true, { scenario, history: [], faults: [], results: [] })).toEqual(warnings);
+  expect(messagesOf(true, { scenario, history: [], faults: [], results: [] })).toEqual(warnings);
 });
 
 it("promises no copies of the user's files if one of them is missing", () => {
-  const run = { scenario: {}, faults: [], results: [], evidence: { userFileCopies: null } };
-  expect(warningsOfRun(false, run)).toEqual([expect.stringContaining('not all of their earlier contents')]);
+  const run = { scenario: {}, history: [], faults: [], results: [], evidence: { userFileCopies: null } };
+  expect(messagesOf(false, run)).toEqual([expect.stringContaining('not all of their earlier contents')]);
 });

@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import { History } from '../core/history/history.ts';
 import { scheduleWarnings } from './schedule-warnings.ts';
 
+const messagesOf = (valid, run) => scheduleWarnings(valid, run).map(({ message }) => message);
+
 /** The load begins at 5 s, and kills are due 10, 20 and 30 s later. */
 function warningsOf(...records) {
   const entries = [1, 2, 3].map((line) => ({
@@ -13,7 +15,7 @@ function warningsOf(...records) {
     line,
   }));
   const kill = { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {} };
-  return scheduleWarnings(true, {
+  return messagesOf(true, {
     scenario: { schedule: { file: 'f.yaml', faults: entries } },
     history: { timeNsAt: () => 5e9 },
     faults: records.map((record) => ({ ...kill, untilMs: record.atMs + 1000, ...record })),
@@ -45,7 +47,7 @@ it('warns about a late heal', () => {
   const value = { nodes: ['n1'], scheduleIndex: 0 };
   const opsAt = (timeNs, f) =>
     ['invoke', 'info'].map((type) => ({ process: 'nemesis', type, f, value, timeNs }));
-  const warnings = scheduleWarnings(true, {
+  const warnings = messagesOf(true, {
     scenario: { schedule: { file: 'f.yaml', faults: [entry] } },
     history: History.of([...opsAt(0, 'pause'), ...opsAt(5e9, 'resume')]),
     faults: [{ ...value, atMs: 0, effectCount: 1 }],
@@ -57,8 +59,8 @@ it('does not warn about the lines that shrinking has removed', () => {
   const entry = { atS: 0, forS: 1, fault: 'kill', on: [], settings: {}, line: 1 };
   const schedule = { file: 'f.yaml', faults: [entry, { ...entry, line: 2 }] };
   const run = { history: { timeNsAt: () => 0 }, faults: [{ atMs: 0, effectCount: 1, scheduleIndex: 0 }] };
-  expect(scheduleWarnings(true, { ...run, scenario: { schedule } })).toHaveLength(1);
-  expect(scheduleWarnings(true, { ...run, scenario: { schedule, file: 'shrunk.json' } })).toEqual([]);
+  expect(messagesOf(true, { ...run, scenario: { schedule } })).toHaveLength(1);
+  expect(messagesOf(true, { ...run, scenario: { schedule, file: 'shrunk.json' } })).toEqual([]);
 });
 
 it('warns about a rolling fault that overruns its duration', () => {
@@ -74,7 +76,7 @@ it.each([
   const f = `${variant}-step`;
   const value = { nodes: ['n1'], scheduleIndex: 0, durationMs: 20 };
   const entry = { atS: 0, forS: 1, fault: f, on: [], settings, line: 1 };
-  const warnings = scheduleWarnings(true, {
+  const warnings = messagesOf(true, {
     scenario: { schedule: { file: 'f.yaml', faults: [entry] } },
     history: History.of(
       ['invoke', 'info'].map((type) => ({ process: 'nemesis', type, f, value, timeNs: 0 })),

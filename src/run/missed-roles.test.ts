@@ -10,7 +10,7 @@ const deletionOf = (node) => ({ nemesis: 'pod-delete', evidence: { oldPods: { [n
 
 function warningsOf(faults, setup = {}) {
   const parts = { nemeses: [POD_DELETE], layout: LAYOUT, eligibleNodes: null, ...setup };
-  return singleRunWarnings(true, withMissedRoles([HEALTH], faults, parts));
+  return singleRunWarnings(withMissedRoles([HEALTH], faults, parts)).map(({ message }) => message);
 }
 
 it('names a role whose pods were only killed', () => {

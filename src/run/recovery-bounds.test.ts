@@ -214,7 +214,9 @@ describe('a system that fails again after a success', () => {
       run(({ atS }) => atS >= 10 && atS < 20 && null),
     ];
     const notes = runs.map(observedRecoveryNotes);
-    expect([...notes, mergedRecoveryNotes(notes)].flatMap(recoveryWarnings)).toEqual([
+    expect(
+      [...notes, mergedRecoveryNotes(notes)].flatMap(recoveryWarnings).map(({ message }) => message),
+    ).toEqual([
       expect.stringContaining('neither kept nor missed: the system was still failing with "unavailable"'),
       expect.stringContaining('because no fault took effect'),
       expect.stringContaining('because too few operations'),

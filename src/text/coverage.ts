@@ -33,7 +33,7 @@ function nemesisLines({ nemeses }: SoakCoverage, load: string): string[] {
 }
 
 /** A step fault may kill or reset too, so the line says that these are the names of nemeses. */
-function untriedLines({ untried }: SoakCoverage): string[] {
+export function untriedLines({ untried }: SoakCoverage): string[] {
   if (untried.length === 0) return [];
   const noun = untried.length === 1 ? 'nemesis' : 'nemeses';
   return listed('never tried', `no seed had the ${noun} named`, untried);

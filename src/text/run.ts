@@ -52,8 +52,16 @@ export function runLines(run: RecordedRun, paint: Painter): string[] {
   return [...findingLines(run.result, paint), ...nextStepLines(run)];
 }
 
-/** The verdict, the witnesses, and the run's statistics. */
-export function findingLines(result: RunResult, paint: Painter): string[] {
+/** The verdict, the witnesses, and the run's statistics. A brief failure has one witness and its faults. */
+export function findingLines(result: RunResult, paint: Painter, isVerbose = true): string[] {
+  if (result.valid === false && !isVerbose)
+    return [
+      headline(result, paint),
+      ...failureLines(result.results, paint),
+      ...warningLines(result, paint),
+      ...reasonLines(result, paint),
+      ...faultLines(result),
+    ];
   return [
     headline(result, paint),
     ...warningLines(result, paint),
@@ -78,17 +86,24 @@ export function headline(result: RunResult, paint: Painter): string {
 }
 
 /** A line for each checker, followed by its witnesses. What clients saw comes first. */
-export function checkLines(results: readonly CheckResult[], paint: Painter): string[] {
+export function checkLines(results: readonly CheckResult[], paint: Painter, isBrief = false): string[] {
   const cause = results.flatMap(({ anomalies }) => anomalies).find(({ isLikelyCause }) => isLikelyCause);
   const consequences = exitConsequences(results);
   const markOf = (each: CheckResult): string =>
     isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint);
-  return [...new Set([...invalidInReadingOrder(results), ...results])].flatMap((each, i) => [
+  const listed = isBrief ? results.filter(({ valid }) => valid !== true) : results;
+  return [...new Set([...invalidInReadingOrder(results), ...listed])].flatMap((each, i) => [
     `  ${markOf(each)} ${each.label ?? each.checker}: ${each.summary}`,
-    ...witnessLines(each, consequences, paint),
+    ...witnessLines(each, consequences, paint, isBrief ? (i === 0 ? 'one' : 'none') : 'full'),
     ...(i === 0 && cause !== undefined ? [`      likely cause: ${cause.message}`] : []),
     ...assertionLines(each.assertions ?? []),
   ]);
+}
+
+function failureLines(results: readonly CheckResult[], paint: Painter): string[] {
+  const passed = results.filter(({ valid }) => valid === true).length;
+  const others = passed === 0 ? '' : `${plural(passed, 'other check')} passed; `;
+  return [...checkLines(results, paint, true), `  ${others}the report and --verbose have the details`];
 }
 
 /** A restart policy excuses each single exit, but a tick would contradict the failure of a crash loop. */
@@ -109,17 +124,24 @@ export function mark(valid: Verdict, paint: Painter): string {
   return paint.verdict(MARKS[String(valid) as keyof typeof MARKS], valid);
 }
 
+/** How much of its first witness a check shows: its steps and its requests, only one of the two, or neither. */
+type WitnessDetail = 'full' | 'one' | 'none';
+
 /** The first witness step by step, and the messages of a few more. A consequence needs no steps. */
 function witnessLines(
   check: CheckResult,
   consequences: ReadonlyMap<Anomaly, readonly FinalExit[]>,
   paint: Painter,
+  detail: WitnessDetail,
 ): string[] {
   const ranked = inReadingOrder(check.anomalies);
   // One witness of each type comes before a second of any.
   const firsts = ranked.filter((each) => each === ranked.find(({ type }) => type === each.type));
   const anomalies = [...new Set([...firsts, ...ranked])];
-  const shownCount = Math.min(anomalies.length, Math.max(ANOMALIES_MAX, firsts.length));
+  const shownCount = Math.min(
+    anomalies.length,
+    Math.max(detail === 'full' ? ANOMALIES_MAX : 1, firsts.length),
+  );
   const lines = anomalies.slice(0, shownCount).flatMap((anomaly, i) => {
     const parts = invariantParts(anomaly);
     const text = parts === undefined ? anomaly.message : `violated ${datedText(parts)}`;
@@ -128,9 +150,12 @@ function witnessLines(
     if (exits !== undefined)
       return [line, `        likely a consequence of the exit of ${exits.join(' and ')}`];
     const head = [line, ...(mayBeWaiting(anomaly) ? waitingLines(consequences) : [])];
-    return i === 0
-      ? [...head, ...stepLines(anomaly), ...exchangeLines(anomaly), ...servedLines(anomaly)]
-      : head;
+    if (i > 0 || detail === 'none') return head;
+    const [steps, requests] = [stepLines(anomaly), exchangeLines(anomaly)];
+    if (detail === 'full') return [...head, ...steps, ...requests, ...servedLines(anomaly)];
+    // Which node served which operation matters only if there were several.
+    const served = servedLines(anomaly);
+    return [...head, ...(steps.length > 0 ? steps : requests), ...(served.length > 1 ? served : [])];
   });
   const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
   // A lower bound stands for anomalies that its one witness already covers.
@@ -219,16 +244,19 @@ export function activityLines(result: RunResult): string[] {
   const time = isSimulated(scenario)
     ? `${duration(durationMs)} simulated in ${duration(wallMs)} (${speed({ ownMs: durationMs, wallMs })})`
     : `${duration(durationMs)} on ${scenario.on}`;
-  const faults = faultSummaries(result.faults);
-  const isUntried = result.valid === true && scenario.nemeses.length === 0 && !isShrunk(scenario);
-  const noFaults = isUntried ? 'none; to inject some, add --nemesis, or use soak in place of test' : 'none';
   return [
     probes ? labelled('probes', counts) : labelled('operations', `${counts}; ${rate} ops/s`),
     ...fittedLoadLines(result),
-    ...(faults.length === 0 ? [labelled('faults', noFaults)] : []),
-    ...faults.map(({ nemesis, text }) => labelled(nemesis, text)),
+    ...faultLines(result),
     labelled('time', time),
   ];
+}
+
+function faultLines({ valid, scenario, faults }: RunResult): string[] {
+  const lines = faultSummaries(faults).map(({ nemesis, text }) => labelled(nemesis, text));
+  const isUntried = valid === true && scenario.nemeses.length === 0 && !isShrunk(scenario);
+  const none = isUntried ? 'none; to inject some, add --nemesis, or use soak in place of test' : 'none';
+  return lines.length === 0 ? [labelled('faults', none)] : lines;
 }
 
 /**

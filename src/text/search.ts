@@ -20,14 +20,11 @@ export function untriedText({ valid, search }: SoakResult): string {
   return `${length === 0 ? '' : `; ${length} of ${search!.recipes.length} recipes not tried`}${missed.join('')}`;
 }
 
-export function searchLines({ valid, results, search }: SoakResult): string[] {
+export function searchLines(soak: SoakResult): string[] {
+  const { results, search } = soak;
   if (search === undefined) return [];
   const missed = missedRecipes(search);
   const run = search.recipes.filter((each) => each.seeds > each.unknownSeeds && !missed.includes(each));
-  const untried = valid === false ? [] : untriedRecipes(search);
-  const untriedNames = untried.map(({ name, seeds }) => (seeds > 0 ? `${name} (on some workloads)` : name));
-  const seedsMin = untried.reduce((sum, { missingSeeds }) => sum + missingSeeds, results.length);
-  const advice = search.named === undefined ? 'name them with --recipe, or ' : '';
   const failing = results.flatMap((seed) => (seed.valid === false && seed.recipe) || []);
   const inconclusive = search.recipes.filter(
     ({ seeds, unknownSeeds }) => seeds > 0 && unknownSeeds === seeds,
@@ -45,13 +42,22 @@ export function searchLines({ valid, results, search }: SoakResult): string[] {
     ...line('ran', run.map(withSeedCount)),
     ...line('gave no verdict', inconclusive.map(withSeedCount)),
     ...line('missed its purpose', missed.map(withSeedCount)),
-    ...line(`not tried (${advice}run at least ${grouped(seedsMin)} seeds)`, untriedNames),
+    ...untriedRecipeLines(soak, ''),
     ...line('left out on this deployment', omittedByNeed(search)),
   ];
 }
 
 function withSeedCount({ name, seeds }: RecipeCoverage): string {
   return seeds > 1 ? `${name}×${grouped(seeds)}` : name;
+}
+
+export function untriedRecipeLines({ valid, results, search }: SoakResult, label = 'recipes'): string[] {
+  const untried = valid === false ? [] : untriedRecipes(search);
+  if (untried.length === 0) return [];
+  const names = untried.map(({ name, seeds }) => (seeds > 0 ? `${name} (on some workloads)` : name));
+  const seedsMin = untried.reduce((sum, { missingSeeds }) => sum + missingSeeds, results.length);
+  const advice = `${search?.named ? '' : 'name them with --recipe, or '}run at least ${grouped(seedsMin)} seeds`;
+  return [labelled(label, `not tried (${advice}): ${names.join(', ')}`)];
 }
 
 /** How to get to faults, if the budget sufficed only for seeds without any. */

@@ -5,8 +5,9 @@ import { keptBoundsText, recoveryNotes } from '../core/liveness/declared-bounds.
 import { isSimulated } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { warningFields, warningsIn } from '../core/warnings/warning.ts';
+import { warningFields, warningKey, warningsIn } from '../core/warnings/warning.ts';
 import { probesOfAll } from '../views/probes.ts';
+import { untriedRecipes } from '../views/search.ts';
 import {
   isOnlyUntested,
   isVoidBurst,
@@ -18,13 +19,13 @@ import {
 } from '../views/seed.ts';
 import { testedName } from '../views/tested-name.ts';
 import { assertionLines } from './assertions.ts';
-import { coverageJson, coverageLines } from './coverage.ts';
+import { coverageJson, coverageLines, untriedLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
 import { type JsonObject, runJson, summaryJson } from './run-json.ts';
 import { unfinishedSeedLines } from './running-seed.ts';
-import { faultAdviceLines, searchLines, untriedText } from './search.ts';
+import { faultAdviceLines, searchLines, untriedRecipeLines, untriedText } from './search.ts';
 import { qualifiedVerdict, warningLines } from './warnings.ts';
 
 const SEEDS_SHOWN_MAX = 8;
@@ -38,7 +39,6 @@ export function soakAnnouncement(subject: SoakSubject): string {
   return `${testedName({ target, workload })}${planted} on ${on}: ${range}, ${jobs} at a time`;
 }
 
-/** The findings of the first failure, then the summary. */
 /** Every project offers test commands, because only a run can tell whether its images have any. */
 function otherWorkloadLines({ otherWorkloads }: SoakSubject): string[] {
   const declared = otherWorkloads.filter((name) => name !== TEST_COMMANDS);
@@ -50,46 +50,75 @@ function otherWorkloadLines({ otherWorkloads }: SoakSubject): string[] {
   ];
 }
 
-export function soakLines(soak: SoakResult, paint: Painter): string[] {
-  const { subject, results, failure, totals, wallMs, summary, gaps, skippedSeeds } = soak;
+/** The findings of the first failure, then the summary. */
+export function soakLines(soak: SoakResult, paint: Painter, isVerbose = true): string[] {
+  const { subject, results, failure, totals, summary, gaps, skippedSeeds } = soak;
   if (results.length === 0) return unfinishedSoakLines(soak, paint);
-  const { bug, on } = subject;
-  const { faults, ownMs } = totals;
-  const probes = probesOfAll(results);
-  const counts = probes ?? totals.counts;
   const shownInFull = failure === null ? undefined : results.find((each) => each.valid === false);
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
   const silent = neverEffective(results).flatMap(({ name, isSilent }) => (isSilent ? name : []));
-  const missed = `  the bug ${bug} was not caught; more seeds, or other faults, may reach it`;
-  const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
-  const assertions = assertionsOf(results);
-  const effective = soak.coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
+  const missed = `  the bug ${subject.bug} was not caught; more seeds, or other faults, may reach it`;
+  const shownWarnings = new Set(warningsIn(failure?.result ?? {}).map(warningKey));
+  const warnings = summary.warningDetails.filter((each) => !shownWarnings.has(warningKey(each)));
   return [
-    ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
+    ...(failure === null ? [] : [...findingLines(failure.result, paint, isVerbose), '']),
     headline(soak, paint),
-    ...warningLines(summary, paint),
+    ...warningLines(warningFields(warnings), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
     ...(silent.length === 0 ? [] : [`  there was no traffic between nodes for ${silent.join(', ')} to hit`]),
     ...gaps.map((gap) => `  ${gap}`),
-    ...(bug !== null && totals.invalid === 0 ? [missed] : []),
+    ...(subject.bug !== null && totals.invalid === 0 ? [missed] : []),
     ...(totals.invalid === 0 ? otherWorkloadLines(subject) : []),
+    // A failure needs no proof that the soak has tested enough.
+    ...(isVerbose || totals.invalid === 0 ? effortLines(soak, isVerbose) : []),
+  ];
+}
+
+/** How much the soak has tested, and what it has left out. */
+function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
+  const { subject, results, totals, coverage, summary, wallMs } = soak;
+  const { faults, ownMs } = totals;
+  const probes = probesOfAll(results);
+  const { ok, fail, info } = probes ?? totals.counts;
+  const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${subject.on}`} in ${duration(wallMs)}`;
+  const assertions = assertionsOf(results);
+  const effective = grouped(effectiveFaultCount(soak));
+  return [
     labelled(
       probes ? 'probes' : 'operations',
-      `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
+      `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}`,
     ),
-    labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${grouped(effective)} effective`),
+    labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${effective} effective`),
     ...(summary.keptBounds ? [labelled('bounds', keptBoundsText(summary.keptBounds))] : []),
-    ...coverageLines(soak.coverage, probes !== undefined),
-    ...searchLines(soak),
+    ...(isVerbose ? coverageLines(coverage, probes !== undefined) : untriedLines(coverage)),
+    ...(isVerbose ? searchLines(soak) : untriedRecipeLines(soak)),
     ...faultAdviceLines(soak),
     ...(assertions.length === 0
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
     ...threadLines(soak),
+    ...(isVerbose
+      ? []
+      : [labelled('coverage', 'add --verbose to see which faults, recipes and functions ran')]),
   ];
+}
+
+function effectiveFaultCount({ coverage }: SoakResult): number {
+  return coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
+}
+
+/** A valid soak has tested little without a fault, with few writes, or with under half of its recipes. */
+function littleTestedText(soak: SoakResult): string {
+  const { valid, search, summary, totals } = soak;
+  const faults = effectiveFaultCount(soak);
+  const hasFewWrites = summary.warningDetails.some(({ code }) => code === 'few-writes');
+  const isShort = 2 * untriedRecipes(search).length > (search?.recipes.length ?? 0);
+  if (valid !== true || !(faults === 0 || hasFewWrites || isShort)) return '';
+  const effort = `${plural(totals.counts.ok, 'successful operation')} and ${plural(faults, 'fault')}`;
+  return `; little was tested: ${effort}`;
 }
 
 function threadLines({ localBurst }: SoakResult): string[] {
@@ -115,7 +144,7 @@ function unfinishedSoakLines(soak: SoakResult, paint: Painter): string[] {
 function headline(soak: SoakResult, paint: Painter): string {
   const { subject, results, totals, valid } = soak;
   const verdict = paint.verdict(qualifiedVerdict(valid, results), valid);
-  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${untriedText(soak)}`;
+  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${littleTestedText(soak)}${untriedText(soak)}`;
 }
 
 function assertionsOf(results: readonly SeedResult[]): AssertionSummary[] {

@@ -13,6 +13,8 @@ export interface ReportInput {
   readonly logs: readonly LogLine[];
   /** The run directory, for the commands that the report suggests. */
   readonly dir?: string;
+  /** What the check of the client has learned of the target's resources, as YAML. */
+  readonly resourcesYaml?: string;
   /** Set if the history was read from a file; the scenario is then a placeholder. */
   readonly source?: HistorySource;
   /** Set if `explain` has been run, or if a real run has recorded its calls. */

@@ -28,7 +28,9 @@ export interface SeedsSummary extends RecoveryNotes {
   readonly warningDetails: readonly Warning[];
 }
 
-type Seed = Warned & RecoveryNotes & Pick<SeedResult, 'seed' | 'scenario' | 'egress' | 'servedFewWrites' | 'reproduce'>;
+type Seed = Warned &
+  RecoveryNotes &
+  Pick<SeedResult, 'seed' | 'scenario' | 'egress' | 'servedFewWrites' | 'reproduce'>;
 
 export interface SeedSet {
   readonly valid: Verdict;

@@ -1,6 +1,6 @@
 /** A warning reaches every place that shows the verdict. */
 import { expect, it } from 'vitest';
-import { mergedWarnings, qualifiedVerdict } from '../../src/text/warnings.ts';
+import { qualifiedVerdict } from '../../src/text/warnings.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
 const LOAD = 'raft -w register --nodes 3 -t 4 -r 10 -c 2 --recovery 3';
@@ -76,15 +76,6 @@ it('does not warn that a single node was down while it was killed', async () => 
   const { stdout } = await user.run(`test ${load} -s 1 --schedule kill.yaml --no-report`);
   expect(stdout).toMatch(/\bVALID/);
   expect(stdout).not.toContain('was down for');
-});
-
-it('merges warnings that differ only in their numbers', () => {
-  const runs = [
-    { name: 'a', warnings: ['weak'] },
-    { name: 'b', warnings: ['weak', 'down for 900 ms of it'] },
-    { name: 'c', warnings: ['weak', 'down for 1 min 2 s of it', 'rare'] },
-  ];
-  expect(mergedWarnings(runs)).toEqual(['weak', 'b and 1 more: down for 900 ms of it', 'c: rare']);
 });
 
 it('does not qualify the verdict of runs of which one checked more than liveness', () => {

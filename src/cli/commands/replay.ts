@@ -29,7 +29,7 @@ export const replay: Command = async (options, session) => {
   const report = path.join(run.dir, FILES.report);
   const failsAgain = run.result.valid === false && stored.result?.valid === false;
   terminal.print([
-    ...findingLines(run.result, terminal.paint),
+    ...findingLines(run.result, terminal.paint, options.flag('verbose')),
     ...(comparison?.fingerprintChanges ?? []).map((change) => labelled('fingerprint', change)),
     ...(comparison === null ? [] : [labelled('replay', comparison.summary)]),
     ...(search === undefined ? [] : [labelled('search', search.summary)]),

@@ -18,7 +18,8 @@ import { endingLines } from '../run-ending.ts';
 
 export const soak: Command = async (options, session) => {
   const { terminal } = session;
-  const context = contextOf(session);
+  const isVerbose = options.flag('verbose');
+  const context = contextOf(session, { isVerbose });
   const lcov = options.text('lcov');
   const budgetMs = options.budgetMs();
   const result = await runSoak(
@@ -41,7 +42,7 @@ export const soak: Command = async (options, session) => {
     },
     context,
   );
-  terminal.print(soakLines(result, terminal.paint));
+  terminal.print(soakLines(result, terminal.paint, isVerbose || options.has('functions-of')));
   if (result.failure !== null) terminal.print(endingLines(result.failure));
   if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
   return {

@@ -42,9 +42,12 @@ export const test: Command = async (options, session) => {
   const address = options.text('metrics');
   const metrics =
     address === undefined ? null : await (await import('../run-metrics.ts')).RunMetrics.serve(address);
-  const { trackRun } = contextOf(session).observer;
+  const isVerbose = options.flag('verbose');
+  const { trackRun, listing } = contextOf(session, { isVerbose }).observer;
   return testSubject(subject, options, session, {
-    runStored: (run) => terminal.print([...findingLines(run.result, terminal.paint), ...endingLines(run)]),
+    ...(listing && { listing }),
+    runStored: (run) =>
+      terminal.print([...findingLines(run.result, terminal.paint, isVerbose), ...endingLines(run)]),
     trackRun(scenario, position) {
       if (position === undefined && isShortSimulation(scenario)) tuneForSingleRun();
       const tracker = trackRun(scenario, position);
@@ -110,10 +113,11 @@ async function testFile(file: string, options: Options, session: Session): Promi
   const given = options.list('module') ?? [];
   const known = readShrunk({ source: file, given, note: (text) => terminal.note(text) });
   const { scenario, plan } = known;
+  const isVerbose = options.flag('verbose');
   const runStored = (run: RecordedRun, variants?: string): void => {
     const changes = fingerprintChanges(known.fingerprint, run.result.fingerprint);
     terminal.print([
-      ...findingLines(run.result, terminal.paint),
+      ...findingLines(run.result, terminal.paint, isVerbose),
       ...changes.map((each) => labelled('fingerprint', each)),
       ...(variants === undefined ? [] : [labelled('variants', variants)]),
       ...endingLines(run),

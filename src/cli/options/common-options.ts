@@ -30,6 +30,12 @@ export const CONFIG_OPTION = {
   config: { takes: 'FILE', doc: 'YAML with these options by their long names; the command line wins' },
 } as const satisfies OptionSpecs;
 
+export const VERBOSE_OPTION = {
+  verbose: {
+    doc: 'Also print every check and witness, the statistics, coverage, and what was learned of an API',
+  },
+} as const satisfies OptionSpecs;
+
 /** For every command that reaches a verdict. */
 export const RESULTS_OPTION = {
   results: {

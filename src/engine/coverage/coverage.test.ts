@@ -124,22 +124,12 @@ describe('the coverage of a soak', () => {
       'fault pairs   1 of 3 active at the same time; never: clock+kill, clock+pause',
     ];
     expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 0)))).toEqual(lines);
-    expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 500)))).toEqual([
-      ...lines,
-      expect.stringMatching(/^warning +the system was down for 75 % of the time under faults/),
-      expect.stringContaining('--nemesis-targets one'),
-    ]);
-    expect(coverageLines(summaryOf(first), { hasSchedule: true }).at(-1)).toContain('also schedule faults');
+    expect(summaryOf(first, seed(['clock', 'kill'], [], 500))).toMatchObject({
+      downMs: 1500,
+      underFaultsMs: 2000,
+    });
     expect(coverageLines(summaryOf())).toEqual([]);
   });
-
-  it.each([{ drawsFaults: true }, { isSingleNode: true }])(
-    'does not warn of expected downtime: %j',
-    (traits) => {
-      const lines = coverageLines(summaryOf(seed(['kill'], [], 1000)), traits);
-      expect(lines).toEqual([expect.stringMatching(/^nemeses/)]);
-    },
-  );
 
   it('names the nemeses that no seed had', () => {
     const totals = new CoverageTotals(['disk-full', 'kill', 'reset']);

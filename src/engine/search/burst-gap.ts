@@ -4,7 +4,7 @@
  * conflicted.
  */
 import { isBurst } from '../../core/burst.ts';
-import { singleRunWarnings } from '../../core/verdict/warnings.ts';
+import { singleRunWarnings } from '../../core/warnings/of-results.ts';
 import type { RunOutcome } from '../../run.ts';
 
 /** A burst that the time limit ends before this share of its operations has tested too little. */
@@ -19,8 +19,8 @@ export function burstGapOf({
   const { opLimit, timeLimitS } = scenario;
   if (opLimit === undefined || !isBurst(scenario)) return undefined;
   // Only a checker knows which operations must succeed and overlap.
-  const [untested] = singleRunWarnings(true, results);
-  if (untested !== undefined) return untested;
+  const [untested] = singleRunWarnings(results);
+  if (untested !== undefined) return untested.message;
   const completed = counts.ok + counts.fail;
   if (completed >= COMPLETED_RATIO_MIN * opLimit) return undefined;
   return `only ${completed} of ${opLimit} operations had a definite outcome within ${timeLimitS} s`;

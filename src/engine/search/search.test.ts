@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { BURST, isBurst } from '../../core/burst.ts';
 import { faultAdviceLines, searchLines, untriedText } from '../../text/search.ts';
-import { inapplicableWarnings, missedPurposeWarnings } from '../../text/warnings.ts';
+import { summarizeSeeds } from '../../views/seeds-summary.ts';
 import { WAIT } from '../pool/batch.ts';
 import { burstGapOf } from './burst-gap.ts';
 import { recipeName } from './recipe-name.ts';
@@ -70,7 +70,9 @@ it('warns of a named recipe that does not apply, and does not advise naming the 
   const target = { kind: 'server', nodeCount: 3 };
   const { summary } = new Search({ target: 'any' }, target, 0, 9, undefined, ['backlog', 'long-faults']);
   const soak = { valid: true, results: [], search: summary };
-  expect(inapplicableWarnings(soak)).toEqual([expect.stringMatching(/^the recipe backlog .* needs workers/)]);
+  expect(summarizeSeeds({ ...soak, seeds: [] }).warnings).toEqual([
+    expect.stringMatching(/^the recipe backlog .* needs workers/),
+  ]);
   expect(searchLines(soak).join()).toMatch(/not tried \(run at least \d seeds\): .*long-faults/);
 });
 
@@ -202,12 +204,16 @@ it('does not count a burst that missed its purpose as run, until one on that wor
     results.push({ seed, valid: true, counts: { ok: 90 }, scenario, burstGap, reproduce: `test ${seed}` });
     search.learn(search.next(seed), { result: results[seed] });
     const soak = { valid: true, results, search: search.summary };
-    return [untriedText(soak), ...searchLines(soak), ...missedPurposeWarnings(soak)].join('\n');
+    return [
+      untriedText(soak),
+      ...searchLines(soak),
+      ...summarizeSeeds({ ...soak, seeds: soak.results }).warnings,
+    ].join('\n');
   };
   summaryAfter('a', undefined);
   const missed = summaryAfter('b', 'no update succeeded');
   expect(missed).toMatch(/^; burst missed its purpose\n/);
-  expect(missed).toMatch(/burst does not count as run for b: in seed 1, no update succeeded; .*: test 1$/);
+  expect(missed).toMatch(/burst for b does not count as run: in seed 1, no update succeeded; .*: test 1$/);
   expect(missed).not.toContain('ran: burst');
   summaryAfter('a', 'no update succeeded');
   const met = summaryAfter('b', undefined);

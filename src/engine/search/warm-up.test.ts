@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { History } from '../../core/history/history.ts';
-import { fewWritesWarnings } from '../../text/warnings.ts';
+import { summarizeSeeds } from '../../views/seeds-summary.ts';
 import { CoverageTotals } from '../coverage/coverage-totals.ts';
 import { writeCoverageOf } from '../coverage/write-coverage.ts';
 import { WAIT } from '../pool/batch.ts';
@@ -51,8 +51,8 @@ it('chooses no seed ahead until one has shown the warm-up', () => {
 
 it('warns if half of the seeds with faults served hardly a write before their recovery', () => {
   const [early, tested] = [seedOf(9.5, KILL), seedOf(2, KILL)].map((seed) => new CoverageTotals().take(seed));
-  expect(fewWritesWarnings({ valid: true, results: [seedOf(0), early, tested] })).toEqual([
+  expect(summarizeSeeds({ valid: true, seeds: [seedOf(0), early, tested] }).warnings).toEqual([
     expect.stringContaining('in 1 of 2 seeds with faults, hardly a write succeeded'),
   ]);
-  expect(fewWritesWarnings({ valid: true, results: [early, tested, tested] })).toEqual([]);
+  expect(summarizeSeeds({ valid: true, seeds: [early, tested, tested] }).warnings).toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { warningsIn } from '../../core/warnings/warning.ts';
 import { Painter } from '../../text/painter.ts';
 import { cellWarnings } from '../../text/suite/cell-warnings.ts';
 import { suiteLines } from '../../text/suite/console.ts';
@@ -192,8 +193,11 @@ it('the console counts regressions, failing seeds and the functions that never r
 });
 
 it('each warning names the one test case whose figures it has', () => {
-  const cells = [...'abcde'].map((id, i) => ({ id, warnings: ['weak', `down for ${i} %`] }));
-  expect(cellWarnings(cells)).toEqual([
+  const cells = [...'abcde'].map((id, i) => ({
+    id,
+    warnings: warningsIn({ warnings: ['weak', `down for ${i} %`] }),
+  }));
+  expect(cellWarnings(cells).map(({ message }) => message)).toEqual([
     'weak',
     ...['a: down for 0 %', 'b: down for 1 %', 'c: down for 2 %'],
     'the previous warning also applies to 2 more test cases',

@@ -22,6 +22,6 @@ it.each([
   ['has had no power failure', [{ ...IDLE, crashCount: 0, writtenNs: 20 }], [], []],
 ])('the warnings for a system that %s', (_, disks, always, inSingleRuns) => {
   const results = [unsyncedDataResult(disks, LOAD_START_NS) ?? []].flat();
-  expect(checkerWarnings(true, results)).toEqual(always);
-  expect(singleRunWarnings(true, results)).toEqual(inSingleRuns);
+  expect(checkerWarnings(true, results).map(({ message }) => message)).toEqual(always);
+  expect(singleRunWarnings(results).map(({ message }) => message)).toEqual(inSingleRuns);
 });
