@@ -10,6 +10,12 @@ describe('list-append, invalid reads', () => {
     ]);
     expect(found).toEqual({
       type: 'G1a',
+      detail: {
+        transactions: [
+          { name: 'T1', op: 2 },
+          { name: 'T2', op: 0 },
+        ],
+      },
       message: 'T1 read [1] of key x, but 1 was appended by T2, which failed',
       steps: [
         'T1 is operation 2 of process 1 (r x [1]).',

@@ -176,6 +176,8 @@ export class FaultlineError extends Error {
   override readonly name = 'FaultlineError';
   /** Stable, for scripts: `bad-argument`, `unknown-name`, `port-in-use`, `disk-full`, … */
   readonly code: string;
+  /** The message without its advice, if it has any. A caller in another context gives its own advice. */
+  declare problem?: string;
 
   constructor(code: string, message: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });
@@ -185,6 +187,13 @@ export class FaultlineError extends Error {
 
 /** An error in the user's input: exit code 254. */
 export class BadInputError extends FaultlineError {}
+
+/** Appends what the user can do about the error. */
+export function withAdvice<E extends FaultlineError>(error: E, advice: string): E {
+  error.problem ??= error.message;
+  error.message += `; ${advice}`;
+  return error;
+}
 
 /** Checks an invariant of faultline itself. Always enabled. */
 export function assert(condition: unknown, message: string): asserts condition {

@@ -207,6 +207,7 @@ class Investigation {
     const cause = {
       ...(await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal)),
       summary: summaryLine(shrinking),
+      ...(shrinking.cutoff && { laterSummary: summaryLine({ ...shrinking, cutoff: null }) }),
       ...(replay.anomaly?.advice && { advice: replay.anomaly.advice }),
       reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
       findings: isMeasured ? findingsOf(explanation, cutoffOf(this.#context)) : [],

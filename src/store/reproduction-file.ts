@@ -3,7 +3,7 @@ import { BadInputError } from '../core/errors.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { readText } from './contained-file.ts';
 import { REPRODUCTION_FORMAT } from './run-formats.ts';
-import { parseStored } from './stored-json.ts';
+import { DamagedFileError, parseStored } from './stored-json.ts';
 
 export function isReproductionFile(name: string | undefined): name is string {
   return name?.endsWith('.json') === true;
@@ -16,10 +16,9 @@ export function readReproduction(file: string): Reproduction {
   try {
     return parseStored(text, file, REPRODUCTION_FORMAT);
   } catch (thrown) {
-    if (!(thrown instanceof BadInputError) || thrown.code !== REPRODUCTION_FORMAT.code) throw thrown;
-    const reason = thrown.message.slice(`${file} is damaged: `.length);
+    if (!(thrown instanceof DamagedFileError)) throw thrown;
     const hint = '"faultline shrink RUN" makes one from a failing run';
-    throw new BadInputError(thrown.code, `${file} is not a reproduction; ${hint} (${reason})`, thrown);
+    throw new BadInputError(thrown.code, `${file} is not a reproduction; ${hint} (${thrown.reason})`, thrown);
   }
 }
 

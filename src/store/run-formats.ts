@@ -417,6 +417,7 @@ const explanation = v.object({
   anomaly: v.optional(string),
   steps: v.optional(runSteps),
   summary: string,
+  laterSummary: v.optional(string),
   findings: strings,
   curve: v.array(v.object({ atMs: number, failing: number, futures: number })),
   decided: v.nullish(v.object({ fromMs: number, toMs: number })),

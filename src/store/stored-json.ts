@@ -19,6 +19,16 @@ export interface StoredFormat<T> {
   readonly build: (content: Readonly<Record<string, unknown>>) => T;
 }
 
+export class DamagedFileError extends BadInputError {
+  /** What is wrong with the content. */
+  readonly reason: string;
+
+  constructor(code: string, where: string, reason: string, cause?: unknown) {
+    super(code, `${where} is damaged: ${reason}`, cause);
+    this.reason = reason;
+  }
+}
+
 /** The validated content of a file in `dir`, or null if there is none. Throws `BadInputError`. */
 export function readStored<T>(dir: string, name: string, format: StoredFormat<T>): T | null {
   const text = readContained(dir, name);
@@ -28,7 +38,7 @@ export function readStored<T>(dir: string, name: string, format: StoredFormat<T>
 /** `where` names the text in error messages. */
 export function parseStored<T>(text: string, where: string, stored: StoredFormat<T>): T {
   const damaged = (reason: string, cause?: unknown) =>
-    new BadInputError(stored.code, `${where} is damaged: ${reason}`, cause);
+    new DamagedFileError(stored.code, where, reason, cause);
   let value: unknown;
   try {
     value = JSON.parse(text.replace(/^\uFEFF/, ''));

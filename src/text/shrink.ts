@@ -37,11 +37,6 @@ export const CUTOFF_TEXTS: Readonly<Record<Cutoff, string>> = {
 
 const UNFINISHED = 'the search has not finished';
 
-/** A stored summary, without the reason for which an earlier command ended. */
-export function withoutCutoff(summary: string): string {
-  return Object.values(CUTOFF_TEXTS).reduce((text, reason) => text.replace(reason, UNFINISHED), summary);
-}
-
 export function summaryLine(shrinking: Shrinking): string {
   const { original, smallest, pairs, isMinimal, cutoff } = shrinking;
   const reason = cutoff === null ? UNFINISHED : CUTOFF_TEXTS[cutoff];

@@ -8,7 +8,6 @@ import { TrialPool } from '../../src/engine/shrink/trial-pool.ts';
 import { reproductionOf } from '../../src/engine/shrink.ts';
 import { TimeBudget } from '../../src/engine/time-budget.ts';
 import { readRun } from '../../src/store/stored-run.ts';
-import { withoutCutoff } from '../../src/text/shrink.ts';
 import { ManualClock } from '../inline-workers.ts';
 import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
@@ -103,11 +102,12 @@ it("a real run keeps its own conclusion, and links to the simulated run's report
   expect(simulatedConclusion).toEqual(causeIn(path.join(run, simulatedRun)).conclusion);
 });
 
-it('does not repeat why an earlier command ended, if there is no time to improve on its explanation', () => {
-  const summary = 'Shrunk to 1 fault: the command was interrupted, so it may not be minimal.';
-  expect(withoutCutoff(summary)).toBe(
-    'Shrunk to 1 fault: the search has not finished, so it may not be minimal.',
-  );
+it('does not repeat why an earlier command ended, if there is no time to improve on its explanation', async () => {
+  const run = await failingRun();
+  await user.runHere(`explain ${run}`, { jobMs, interruptMs: 2000 });
+  expect(causeIn(run).summary).toContain('the command was interrupted, so it may not be minimal');
+  const { stdout } = await user.runHere(`explain ${run} --budget 1 --json`, { jobMs });
+  expect(JSON.parse(stdout).summary).toContain('the search has not finished, so it may not be minimal');
 });
 
 it("the search for suspects ends when the budget's clock says so", async () => {

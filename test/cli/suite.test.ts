@@ -33,6 +33,10 @@ const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[
     ['on: simm', '3: unknown deployment'],
     ['set:\n      nothing: 1', '4: unknown setting'],
     ['rate: 0', '3: --rate must be'],
+    ['rate: 0\n    nemeses: kill\n    name: rate', '3: --rate must be'],
+    ['seeds: 2\n    nodes: 100', '4: '],
+    ['on: simm\n    workloads: regster', '4: unknown workload'],
+    ['set:\n      nothing: 1\n      reads: lease', '4: unknown setting'],
     ['time-limit: soon', '3: time-limit must be a duration'],
   ].map(([field, error]) => [
     JSON.stringify(field),

@@ -103,7 +103,7 @@ export function txnAnomaly(input: TxnAnomalyInput): Anomaly {
     ops: [...new Set(ops)].sort((a, b) => a - b),
     ...(key === undefined ? {} : { key: table.keyAt(key).key }),
     rulesOut: boundaryOf([type]).not,
-    ...(detail === undefined ? {} : { detail }),
+    detail: { transactions: ops.map((op, i) => ({ name: `T${i + 1}`, op })), ...detail },
   };
 }
 

@@ -258,8 +258,12 @@ function rowsOf(own: readonly number[], others: readonly number[], source: RowSo
   });
 }
 
-/** An argument introduces its transactions as `T1 is operation 12 of process 3`. */
-function labelsOf({ steps = [] }: Anomaly): Map<number, string> {
+/** The names that an argument gives its transactions, such as `T1`. */
+function labelsOf({ steps = [], detail }: Anomaly): Map<number, string> {
+  const { transactions } = Object(detail);
+  if (Array.isArray(transactions) && transactions.every((each) => typeof each?.name === 'string'))
+    return new Map(transactions.map(({ name, op }) => [op, name]));
+  // Releases up to 0.4.0 stored some names only in steps such as `T1 is operation 12 of process 3`.
   const matches = steps.map((step) => /^(T\d+) is .*?operation (\d+)/.exec(step));
   return new Map(matches.flatMap((match) => (match === null ? [] : [[Number(match[2]), match[1]!]])));
 }

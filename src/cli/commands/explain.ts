@@ -96,7 +96,10 @@ function closingLines(
   return [...cutoffLines(cutoff), ...others, next, ...pipeLines(request.stored.scenario), reportLine(report)];
 }
 
-function jsonOf({ cause, report, shrinking, cutoff }: Explained, { stored, anomaly }: ShrinkRequest) {
+function jsonOf(
+  { cause: { laterSummary: _, ...cause }, report, shrinking, cutoff }: Explained,
+  { stored, anomaly }: ShrinkRequest,
+) {
   const size = shrinking ? sizeJson(shrinking) : { failure: failureOf(stored, anomaly), isMinimal: false };
   return { ...cause, report: path.resolve(report), ...size, cutoff };
 }

@@ -71,13 +71,21 @@ function optionSchema({ takes, list, takesMaps }: OptionSpec): v.GenericSchema {
 }
 
 /** Validated fields of the map at `path`, as if they had been typed on the command line. */
-export function optionsAt(yaml: YamlFile, path: Path, fields: Readonly<Record<string, unknown>>): Options {
+export function optionsAt(
+  yaml: YamlFile,
+  path: Path,
+  fields: Readonly<Record<string, unknown>>,
+  { namesLine = true } = {},
+): Options {
   return new Options(
     Object.entries(fields).map(([name, value]): [string, GivenValue] => {
       const at = [...path, name];
       return [
         name,
-        { text: optionText(yaml, at, value), where: `${yaml.file}, line ${yaml.lineOf(at)}: ${name}` },
+        {
+          text: optionText(yaml, at, value),
+          where: namesLine ? `${yaml.file}, line ${yaml.lineOf(at)}: ${name}` : name,
+        },
       ];
     }),
   );

@@ -23,6 +23,8 @@ import { soakInput } from '../options/bug-hints.ts';
 import { Options } from '../options/option.ts';
 import { scenarioInput } from '../options/scenario-options.ts';
 import { parse } from '../parse.ts';
+import { offendingPath } from './error-line.ts';
+import type { TestFields } from './fields.ts';
 import { ALL, DRAWN, type GivenRegression, type GivenTest, type SuiteFile } from './suite-file.ts';
 
 /** Seeds are short enough to be read out. */
@@ -42,7 +44,10 @@ export interface CellRequest {
 export async function cellsOf({ suite, night, catalog, note }: CellRequest): Promise<Cell[]> {
   const cells = new Map<string, Cell>();
   const notes = new Set<string>();
-  const take = async (locate: GivenTest['error'], make: () => Promise<Cell[]>) => {
+  const take = async (
+    locate: (error: BadInputError) => Promise<BadInputError>,
+    make: () => Promise<Cell[]>,
+  ) => {
     try {
       for (const cell of await make()) {
         if (cells.has(cell.id))
@@ -50,17 +55,39 @@ export async function cellsOf({ suite, night, catalog, note }: CellRequest): Pro
         cells.set(cell.id, cell);
       }
     } catch (thrown) {
-      throw thrown instanceof BadInputError ? locate(messageOf(thrown)) : thrown;
+      throw thrown instanceof BadInputError ? await locate(thrown) : thrown;
     }
   };
   for (const given of suite.regressions)
     await take(
-      (message) => suite.error(given.line, message),
+      async ({ message }) => suite.error(given.line, message),
       async () => [await regression(given, catalog, notes)],
     );
   for (const each of notes) note?.(each);
-  for (const test of suite.tests) await take(test.error, () => matrix(test, cells.size, night, catalog));
+  for (const test of suite.tests) {
+    const make = (each: GivenTest) => matrix(each, cells.size, night, catalog);
+    await take(
+      (error) => located(error, test, make),
+      () => make(test),
+    );
+  }
   return [...cells.values()];
+}
+
+async function located(
+  { code, message }: BadInputError,
+  test: GivenTest,
+  make: (test: GivenTest) => Promise<Cell[]>,
+): Promise<BadInputError> {
+  // Such an error is about the test as a whole: it is a duplicate, or too large.
+  if (code === 'bad-suite') return test.error(message);
+  const at = await offendingPath(test.fields, (fields) =>
+    make(test.withFields(fields as TestFields)).then(
+      () => 'gone',
+      (thrown) => (messageOf(thrown) === message ? 'same' : 'changed'),
+    ),
+  );
+  return test.error(message, at);
 }
 
 async function regression({ text }: GivenRegression, catalog: Catalog, notes: Set<string>): Promise<Cell> {

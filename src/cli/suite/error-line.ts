@@ -1,35 +1,45 @@
 /**
  * Finds the line of a suite's test that an error is about. The code that resolves a scenario knows nothing of
- * files, but its messages quote the offending name, or name the option.
+ * files, so this is an experiment: if `{ targets: raft, rate: 50, nemeses: [kill, paws] }` resolves without
+ * `nemeses`, and also without `paws`, the error is on the line of `paws`.
  */
 
-import type { YamlFile } from '../../catalog/yaml-file.ts';
-import { BadInputError } from '../../core/errors.ts';
+import { isRecord } from '../../core/record.ts';
 import type { Path } from '../../core/schema.ts';
-import { mainNameOf } from '../options/option.ts';
 
-/** Falls back to the first line of the test. */
-export function errorInTest(yaml: YamlFile, index: number, fields: object, message: string): BadInputError {
-  // An option that cannot be parsed reports its own line.
-  if (message.startsWith(`${yaml.file}, line `)) return new BadInputError('bad-suite', message);
-  const option = /^--([a-z-]+)/.exec(message)?.[1];
-  const name = /^--set (\S+)/.exec(message)?.[1] ?? /"([^"]+)"/.exec(message)?.[1];
-  const field = Object.keys(fields).find((each) => mainNameOf(each) === option);
-  const paths = (name === undefined ? [] : pathsTo(name, fields)).filter(([key]) =>
-    field === undefined ? key !== 'name' : key === field,
-  );
-  const path = paths.length === 1 ? paths[0]! : field === undefined ? [] : [field];
-  return yaml.error(yaml.lineOf(['tests', index, ...path]), message);
+/** What becomes of the error if the test has other fields: it is gone, another one comes, or it stays. */
+export type Retry = (fields: Record<string, unknown>) => Promise<'gone' | 'changed' | 'same'>;
+
+/** The path of the offending field or entry, within the test. */
+export async function offendingPath(fields: Readonly<Record<string, unknown>>, retry: Retry): Promise<Path> {
+  // A test needs targets, so they are at fault if no other field is.
+  const optional = Object.keys(fields).filter((name) => name !== 'targets');
+  const field = (await culpritAmong(optional, (name) => retry(without(fields, name)))) ?? 'targets';
+  const value = fields[field];
+  if (!Array.isArray(value) && !isRecord(value)) return [field];
+  const keys = Object.keys(value);
+  const entry =
+    keys.length === 1
+      ? keys[0]
+      : await culpritAmong(keys, (key) => retry({ ...fields, [field]: without(value, key) }));
+  return entry === undefined ? [field] : [field, entry];
 }
 
-/** The places where the name is a key of a nested map, a value, or a part of a value such as `a,b=1`. */
-function pathsTo(name: string, value: unknown, path: Path = []): Path[] {
-  if (path.length > 1 && path.at(-1) === name) return [path];
-  if (typeof value === 'object' && value !== null)
-    return Object.entries(value).flatMap(([key, each]) => pathsTo(name, each, [...path, key]));
-  return String(value)
-    .split(/[,=]/)
-    .some((part) => part.trim() === name)
-    ? [path]
-    : [];
+/** Of two parts that conflict, the later one is at fault. A test with two errors gets the other one instead. */
+async function culpritAmong(
+  keys: readonly string[],
+  retryWithout: (key: string) => ReturnType<Retry>,
+): Promise<string | undefined> {
+  let changed: string | undefined;
+  for (const key of keys.toReversed()) {
+    const outcome = await retryWithout(key);
+    if (outcome === 'gone') return key;
+    if (outcome === 'changed') changed ??= key;
+  }
+  return changed;
+}
+
+function without<T extends object>(value: T, key: string): T {
+  const rest = Object.entries(value).filter(([each]) => each !== key);
+  return (Array.isArray(value) ? rest.map(([, each]) => each) : Object.fromEntries(rest)) as T;
 }

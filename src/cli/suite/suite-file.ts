@@ -3,14 +3,13 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { readYaml, type YamlFile } from '../../catalog/yaml-file.ts';
 import type { BadInputError } from '../../core/errors.ts';
-import { secondsOf } from '../../core/schema.ts';
+import { type Path, secondsOf } from '../../core/schema.ts';
 import { isSignature } from '../../engine/suite/failure-kind.ts';
 import type { Acknowledgement } from '../../engine/suite/known.ts';
 import { isMissing } from '../../store/file-errors.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { optionsAt } from '../options/config-file.ts';
 import type { Options } from '../options/option.ts';
-import { errorInTest } from './error-line.ts';
 import { SUITE_SCHEMA, type TestFields } from './fields.ts';
 
 export interface SuiteFile {
@@ -38,8 +37,12 @@ export interface GivenRegression {
 }
 
 export interface GivenTest {
-  /** An error on the line of the field that the message is about. */
-  error(message: string): BadInputError;
+  /** As the file has them. */
+  readonly fields: TestFields;
+  /** The same test with other fields. */
+  withFields(fields: TestFields): GivenTest;
+  /** An error on the line of this part of the test, or else on its first line. */
+  error(message: string, at?: Path): BadInputError;
   readonly name: string | null;
   /** `all`, or names. */
   readonly targets: readonly string[];
@@ -146,7 +149,9 @@ function testOf(yaml: YamlFile, fields: TestFields, index: number, budgetS: numb
   // An inner list of nemeses is one column, and becomes `a,b`.
   const list = (value: string | readonly unknown[]) => [value].flat().map(String);
   return {
-    error: (message) => errorInTest(yaml, index, fields, message),
+    fields,
+    withFields: (others) => testOf(yaml, others, index, budgetS),
+    error: (message, at = []) => yaml.error(yaml.lineOf(['tests', index, ...at]), message),
     name: name ?? null,
     targets: list(targets),
     except: list(except),
@@ -154,6 +159,6 @@ function testOf(yaml: YamlFile, fields: TestFields, index: number, budgetS: numb
     nemeses: list(nemeses ?? [nemesis ?? DRAWN]).map((each) => (each === RANDOM ? DRAWN : each)),
     on: on === undefined ? null : list(on),
     seeds: seeds ?? (budgetS === null ? SEEDS : null),
-    options: optionsAt(yaml, ['tests', index], options),
+    options: optionsAt(yaml, ['tests', index], options, { namesLine: false }),
   };
 }

@@ -102,6 +102,6 @@ function explained(error: unknown): unknown {
   if (!(error instanceof FaultlineError)) return error;
   const isStandstill = error instanceof HangError || error.code === 'livelock';
   if (!isStandstill && error.code !== 'not-simulated') return error;
-  const reason = error.message.replace(/; use --on \w+$/, '');
+  const reason = error.problem ?? error.message;
   return new BadInputError('not-simulated', `the command did not finish: ${reason}`, error);
 }

@@ -7,7 +7,6 @@ import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { FILES } from '../../store/run-directory.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
-import { withoutCutoff } from '../../text/shrink.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Context } from '../context.ts';
 import { writeReport } from '../report.ts';
@@ -48,8 +47,8 @@ export async function explainUnshrunk(
   const report = existsSync(rendered)
     ? rendered
     : await writeReport({ ...stored, result: stored.result! }, context.catalog);
-  const { conclusion, summary } = stored.cause;
+  const { conclusion, summary, laterSummary = summary } = stored.cause;
   if (conclusion === undefined) return { cause, cutoff, report };
-  const earlier = { ...stored.cause, conclusion, summary: withoutCutoff(summary) };
+  const earlier = { ...stored.cause, conclusion, summary: laterSummary };
   return { cause: earlier, cutoff, report, isEarlier: true };
 }

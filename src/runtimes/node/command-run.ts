@@ -1,5 +1,7 @@
 /** Runs one command line on a machine: a Node program, or a script and the programs that it starts. */
+
 import type fs from 'node:fs';
+import { withAdvice } from '../../core/errors.ts';
 import { shellStatus } from '../../sim/kernel/signals.ts';
 import type { Process } from '../../sim/process.ts';
 import type { ProgramExit } from '../program-runtime.ts';
@@ -85,7 +87,7 @@ export class CommandRun {
       const { id } = shell.process.machine;
       if (error instanceof NoProgramError) throw shell.reject(`node ${id} cannot start: ${error.message}`);
       if (error instanceof UnsupportedError) throw shell.rejectAtLimit(error.message);
-      throw shell.reject(`node ${id} cannot be simulated: ${error.message}; use --on local`);
+      throw withAdvice(shell.reject(`node ${id} cannot be simulated: ${error.message}`), 'use --on local');
     }
     if (!shell.isAlive) return;
     if (step.done === true) shell.exit(step.value);

@@ -285,7 +285,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   }
 
   /** The run ends even if the program catches the error. */
-  reject(message: string): Error {
+  reject(message: string): BadInputError {
     const error = new BadInputError('not-simulated', message);
     if (this.isAlive) this.#runtime.turns.abort(error);
     return error;

@@ -3,7 +3,7 @@
  * microtasks that it causes. Those queues are the real ones, whose order is deterministic; they are drained
  * before the next turn, so whatever runs in between belongs to the current program.
  */
-import { BadInputError, FaultlineError } from '../../core/errors.ts';
+import { BadInputError, FaultlineError, withAdvice } from '../../core/errors.ts';
 import { NeedsNativeRuntime } from '../../core/native-fallback.ts';
 import { StallMonitor } from '../../env/real/stall-monitor.ts';
 import type { Process } from '../../sim/process.ts';
@@ -164,7 +164,7 @@ export class Turns {
   abortAtLimit(error: FaultlineError, culprit: Tenant | null = this.current): void {
     const { isServer, isEmbedded, whyNoFallback } = culprit?.spec ?? {};
     const obstacle = isServer ? this.outside(() => whyNoFallback?.()) : undefined;
-    if (!isServer) error.message += `; use --on local${isEmbedded ? `, or ${CLIENT_ADVICE}` : ''}`;
+    if (!isServer) withAdvice(error, `use --on local${isEmbedded ? `, or ${CLIENT_ADVICE}` : ''}`);
     else if (obstacle !== undefined)
       error.message += `; ${obstacle}. To test it without the simulator, pass --on local`;
     else this.abort(new NeedsNativeRuntime(culprit!.process.machine.id, error.message));
@@ -253,8 +253,8 @@ export class Turns {
     });
     drain?.();
     if (this.#isDrainProven) return;
-    const message = `Node ${process.versions.node} does not let the simulator run microtasks; use --on local`;
-    throw new FaultlineError('not-simulated', message);
+    const message = `Node ${process.versions.node} does not let the simulator run microtasks`;
+    throw withAdvice(new FaultlineError('not-simulated', message), 'use --on local');
   }
 }
 

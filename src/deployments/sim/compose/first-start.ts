@@ -153,7 +153,7 @@ function startAlone(
     } catch (error) {
       // A run that never stops the service is not affected.
       if (!(error instanceof BadInputError) || error.code !== 'not-simulated') throw error;
-      fail(`after its stop signal, ${error.message.replace(/; use --on \w+$/, '')}`);
+      fail(`after its stop signal, ${error.problem ?? error.message}`);
       return false;
     }
   };

@@ -3,7 +3,7 @@
  * refused, so only a refusal that the node has never been seen to survive can explain its failure.
  */
 
-import { BadInputError } from '../../../core/errors.ts';
+import { BadInputError, withAdvice } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CheckResult } from '../../../core/verdict/verdict.ts';
 import type { Launcher, Refusal } from '../../../runtimes/program-runtime.ts';
@@ -51,11 +51,12 @@ export class GapGuard {
     const suspects = this.#refusedCalls(node).filter(({ name }) => survived?.has(name) === false);
     if (suspects.length === 0) return undefined;
     const noun = this.#context.areServices ? 'service' : 'node';
-    return new BadInputError(
+    const error = new BadInputError(
       'not-simulated',
       `${noun} ${node} cannot be simulated: the simulator ${listed('refused', 'call', suspects)}, ` +
-        `and the ${noun} then ${predicate}; use --on ${this.#context.crossCheckOn}`,
+        `and the ${noun} then ${predicate}`,
     );
+    return withAdvice(error, `use --on ${this.#context.crossCheckOn}`);
   }
 
   /** Names the refused calls, for a run that is invalid. */

@@ -3,7 +3,7 @@
  * thread makes a few system calls. Threads switch nowhere else, except in a spin loop.
  */
 
-import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { BadInputError, FaultlineError, messageOf, withAdvice } from '../../../core/errors.ts';
 import { mix32, type Random } from '../../../core/random.ts';
 import { TaskEndedError } from '../../../sim/kernel/fs/vfs.ts';
 import type { SelfCheck } from '../../../sim/self-check.ts';
@@ -70,9 +70,9 @@ export class Scheduler {
       process.files.vfs.mounts === undefined ? ['on node', 'local'] : ['in service', 'compose'];
     const who = `${process.name} ${where} ${this.#machine.name}`;
     if (error instanceof Unsupported)
-      throw new BadInputError(
-        'not-simulated',
-        `${who} cannot be simulated: ${error.message}; use --on ${on}`,
+      throw withAdvice(
+        new BadInputError('not-simulated', `${who} cannot be simulated: ${error.message}`),
+        `use --on ${on}`,
       );
     throw new FaultlineError('internal', `the simulator failed to run ${who}: ${messageOf(error)}`, error);
   }
