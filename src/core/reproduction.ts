@@ -81,7 +81,7 @@ export interface Trial {
     readonly unrelated: readonly number[];
   };
   readonly leads?: Leads;
-  /** Set if the anomaly is the exit of a node. `identity` is that of its crash; earlier releases stored none. */
+  /** Set if the anomaly is the exit of a node. Earlier releases stored no `identity` of its crash. */
   readonly exit?: { readonly node?: string; readonly message: string; readonly identity?: string };
   /** The simulated time that the run took. */
   readonly durationNs?: number;

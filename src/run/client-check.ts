@@ -12,13 +12,13 @@ import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   CHECK_CLIENT,
+  ClientSetUpError,
   describedClientOf,
   FIND_DATA,
   type LearningOptions,
   type Misfit,
   misfitMessage,
   type ResourceFindings,
-  setUpNameOf,
 } from '../target/described-client.ts';
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
@@ -278,7 +278,7 @@ async function askOwnCluster<T>(
     const isOfSystem = error instanceof NodeFailure || error instanceof FaultlineError;
     if (!isOfSystem || error instanceof BadInputError) throw error;
     if (request.signal?.aborted) return undefined;
-    if (!error.message.includes(setUpNameOf(parts.workload.name)))
+    if (![error, error.cause].some((each) => each instanceof ClientSetUpError))
       throw new SystemFailure(
         'node-died',
         maskOf(parts.target.plugin, parts.workload.name).text(error.message),

@@ -1,5 +1,7 @@
 /** A client description after loading: a client factory that also has what a run needs to know about it. */
+
 import type { AsyncClient } from '../core/client.ts';
+import { FaultlineError } from '../core/errors.ts';
 import type { ClientDescription } from './client-description.ts';
 import type { LearnedResources } from './resource-description.ts';
 import type { ServerNode } from './server-target.ts';
@@ -96,10 +98,8 @@ export function isClientDescription(client: unknown): client is ClientDescriptio
   return typeof client === 'object' && client !== null && !('command' in client);
 }
 
-/** The name of a description's set-up in messages. */
-export function setUpNameOf(workload: string): string {
-  return `clients.${workload}.setUp`;
-}
+/** The set-up of a description has not succeeded in time, although no node has exited. */
+export class ClientSetUpError extends FaultlineError {}
 
 const OLD_DATA_ADVICE: readonly string[] = [
   'This may be real data, or what a check or a run has written. Unless each start creates it,',

@@ -47,7 +47,7 @@ export interface Cause {
   readonly isPreliminary?: true;
   /** The size of the shrunk run. */
   readonly summary: string;
-  /** If the shrink was cut off: `summary` without the reason, which a later command must not give as its own. */
+  /** If the shrink was cut off: `summary` without the reason, for later commands to print. */
   readonly laterSummary?: string;
   /** Null if no assertion or invariant was violated, and no node crashed. */
   readonly firstViolation?: FirstViolation | null;

@@ -1,7 +1,7 @@
 /**
  * Nothing is decided by reading a sentence that faultline wrote. In real failing runs, this test replaces the
  * checkers' summaries and warnings, and the anomalies' messages, steps, advice and edge explanations, by
- * nonsense. The reasons of the verdict are made of those, and are replaced once more. It then compares what is
+ * nonsense. The reasons of the verdict are made of those, and are replaced once more. It compares what is
  * derived from them: the verdicts of the run and of a set of seeds, signatures, the proof that shrinking
  * follows, the facts and the diagnosis of the conclusion, and the next seeds of the search.
  *

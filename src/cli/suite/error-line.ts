@@ -25,7 +25,7 @@ export async function offendingPath(fields: Readonly<Record<string, unknown>>, r
   return entry === undefined ? [field] : [field, entry];
 }
 
-/** Of two parts that conflict, the later one is at fault. A test with two errors gets the other one instead. */
+/** Of two conflicting parts, the later one is at fault. With two errors, the error only changes. */
 async function culpritAmong(
   keys: readonly string[],
   retryWithout: (key: string) => ReturnType<Retry>,

@@ -6,8 +6,12 @@ import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ProgramFactory } from '../../env/env.ts';
-import type { BridgeEnv, ProgramEvents, ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
-import type { ExitStatus } from '../../sim/kernel/signals.ts';
+import type {
+  BridgeEnv,
+  ExitStatus,
+  ProgramEvents,
+  ViolationType,
+} from '../../runtimes/maelstrom/node-bridge.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { ManagedNode } from '../linux/backend.ts';
 import type { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';

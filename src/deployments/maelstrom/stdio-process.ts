@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ExitStatus } from '../../sim/kernel/signals.ts';
+import type { ExitStatus } from '../../runtimes/maelstrom/node-bridge.ts';
 import { MARKER_VARIABLE } from '../linux/cleanup/resources.ts';
 import { afterPipesDrain } from '../linux/pipe-drain.ts';
 import { openPipes, type Pipes } from '../linux/pipes.ts';

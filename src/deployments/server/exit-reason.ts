@@ -8,7 +8,7 @@ import { loggedError, rustPanic, type UncaughtError } from './uncaught-error.ts'
 const EXIT_LINES = 60;
 const SHOWN_LINES = 3;
 const SHOWN_CHARS_MAX = 600;
-/** How a shell or a container engine reports SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL, SIGSEGV and SIGTERM. */
+/** How a shell or a container reports SIGILL, SIGABRT, SIGBUS, SIGFPE, SIGKILL, SIGSEGV and SIGTERM. */
 const SIGNAL_STATUSES = [132, 134, 135, 136, 137, 139, 143];
 /** Servers often log the error first, followed by many lines about shutting down. */
 const ERROR_LINE = /error|fatal|panic|fail|cannot|denied|invalid/i;
@@ -52,7 +52,7 @@ export function crashReason(status: string, { headline, isPanic, position, origi
   return `${error}${where} (${status})${origin === undefined ? '' : `; ${origin}`}`;
 }
 
-/** What `exitReason` and `crashReason` describe. `error` is the uncaught error, if the log is not needed for it. */
+/** What `exitReason` and `crashReason` describe. The simulator passes the `error` that it has caught. */
 export function serverCrash(
   exit: Parameters<typeof statusFields>[0],
   log: readonly string[],

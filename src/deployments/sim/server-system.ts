@@ -301,7 +301,7 @@ export class ServerSystem implements SimSystem {
       // The check before the run cannot see the programs that a script starts.
       const toInstall = await toInstallHere(this.#spec.target);
       if (toInstall !== undefined)
-        throw new FaultlineError(error.code, withInstallAdvice(toInstall, error.message));
+        throw new FaultlineError(error.code, withInstallAdvice(toInstall, error.message), error);
       if (error instanceof StartError) {
         const problem = this.#servers.get(error.node)?.exitProblem?.();
         if (problem !== undefined) throw error.explain(problem);
@@ -310,7 +310,7 @@ export class ServerSystem implements SimSystem {
       const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);
       throw hint === undefined
         ? error
-        : new FaultlineError(error.code, `${error.message}; if that does not explain it: ${hint}`);
+        : new FaultlineError(error.code, `${error.message}; if that does not explain it: ${hint}`, error);
     }
   }
 

@@ -59,10 +59,15 @@ export function legacySignatureNote(found: Signed, acknowledged: readonly Acknow
   const own = acknowledged.filter(({ failure }) => failure === found.signature);
   if (own.some(({ legacy }) => legacy === undefined)) return null;
   if (own.length > 0)
-    return `the acknowledged signature ${own[0]!.legacy} is of an earlier release, and other crashes can have it too; if this crash is the accepted one, replace it with ${found.signature}`;
+    return (
+      `the acknowledged signature ${own[0]!.legacy} is of an earlier release, ` +
+      `and other crashes can have it too; ` +
+      `if this crash is the accepted one, replace it with ${found.signature}`
+    );
   const legacy = legacySignatureOf(found);
   return acknowledged.some((each) => (each.legacy ?? each.failure) === legacy)
-    ? `the acknowledged signature ${legacy} is of an earlier release and also fits another crash, so it does not apply to this one; to accept this crash, acknowledge ${found.signature}`
+    ? `the acknowledged signature ${legacy} is of an earlier release and also fits another crash, ` +
+        `so it does not apply to this one; to accept this crash, acknowledge ${found.signature}`
     : null;
 }
 

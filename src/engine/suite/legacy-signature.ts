@@ -8,7 +8,7 @@ import type { Symptom } from './failure-kind.ts';
 
 const CHARS_MAX = 600;
 
-/** What the signature of 0.4.0 had of the symptom. Only a stored symptom without typed data is read as text. */
+/** What the signature of 0.4.0 had of the symptom. Only a symptom without typed data is read as text. */
 export function legacyMarker({ checker, type, reason, crash, assertion }: Symptom): string {
   if (checker === 'assertions') {
     if (assertion === undefined) return reason.replace(/ on \S+ at [\d.]+ s$/, '');

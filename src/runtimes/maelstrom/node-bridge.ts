@@ -7,7 +7,6 @@
 import type { NodeId } from '../../core/node.ts';
 import { clipped } from '../../core/wording.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
-import type { ExitStatus } from '../../sim/kernel/signals.ts';
 import { type JsonObject, parseTyped } from '../../target/maelstrom/json.ts';
 import { isClient, Message, SETUP } from '../../target/maelstrom/message.ts';
 import { LineBuffer } from './line-buffer.ts';
@@ -26,6 +25,12 @@ const FLOOD_WINDOW_MS = 10_000;
 const EXCERPT_CHARS = 200;
 /** The default limit of Go's `bufio.Scanner`, with which Maelstrom's Go library reads its input. */
 const GO_LINE_BYTES_MAX = 64 * 1024;
+
+export interface ExitStatus {
+  /** Null if a signal ended the program. */
+  readonly code: number | null;
+  readonly signal: string | null;
+}
 
 export interface ProgramEvents {
   onStdout(text: string): void;

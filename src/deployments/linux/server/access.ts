@@ -13,11 +13,11 @@ import type { NodeId } from '../../../core/node.ts';
 import { declaredTests } from '../../../target/declared-tests.ts';
 import {
   type ClientSession,
+  ClientSetUpError,
   describedClientOf,
   type Misfit,
   misfitMessage,
   type SessionOptions,
-  setUpNameOf,
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
@@ -137,9 +137,13 @@ export class ServerAccess {
     await this.#runSetUp('setUp', () => target.setUp?.(nodes));
     let misfit: Misfit | undefined;
     if (this.#session !== undefined)
-      await this.#runSetUp(setUpNameOf(workload), async () => {
-        misfit = await this.#session!.setUp(this.#clientNodes.map((node) => this.#asClientsReach(node)));
-      });
+      await this.#runSetUp(
+        `clients.${workload}.setUp`,
+        async () => {
+          misfit = await this.#session!.setUp(this.#clientNodes.map((node) => this.#asClientsReach(node)));
+        },
+        ClientSetUpError,
+      );
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
     this.#isSetUp = true;
     for (const node of nodes) {
@@ -216,7 +220,7 @@ export class ServerAccess {
     return node;
   }
 
-  async #runSetUp(name: string, hook: () => unknown): Promise<void> {
+  async #runSetUp(name: string, hook: () => unknown, TimeoutError = FaultlineError): Promise<void> {
     const { target, nodes, exits, readyTimeoutS: timeoutS } = this.#options;
     const problem = await poll({
       ...hookCheck(name, async () => void (await hook())),
@@ -229,7 +233,7 @@ export class ServerAccess {
     if (exit !== undefined)
       throw new FaultlineError('node-died', `${target.name} did not get ready: ${exit}`);
     const message = `${target.name} did not get ready within ${timeoutS} s (readyTimeoutS): ${problem}`;
-    throw new FaultlineError('start-timeout', [message, ...this.lastLines(nodes)].join('; '));
+    throw new TimeoutError('start-timeout', [message, ...this.lastLines(nodes)].join('; '));
   }
 
   lastLines(nodes: readonly ServerNode[]): string[] {
