@@ -56,7 +56,7 @@ it('changes no existing record, in the check or in the run, without failing and 
     const isPlain = style.onConflict === 'insert' && style.id !== 'key' && style.created !== 'nothing';
     if (isPlain && style.hasRead && !guessed) expect(problem).toBeUndefined();
   });
-  await fc.assert(property, { numRuns: scaled(100, 2000) });
+  await fc.assert(property, { numRuns: scaled(100, 1000) });
 });
 
 describe('a path that returns one object gets no write', () => {

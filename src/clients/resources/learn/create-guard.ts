@@ -219,14 +219,18 @@ export class CreateGuard {
       changed[0];
     // A single object may look like the envelope of a list.
     const single = await this.#ownObject(specimens);
-    const knownId = record === undefined ? id : (existing.idOf(record) ?? id);
+    // An earlier create, with fewer marks, may have reached another record than the one with this id.
+    const isOther = record !== undefined && !hasId(record);
+    const knownId = isOther ? existing.idOf(record) : id;
     const some = values.length > 1 ? 'some of ' : '';
     let name = this.#named(knownId);
     if (knownId === undefined && values.length > 0) name = `the record with ${some}${this.#listed(values)}`;
     if (single !== undefined) name = 'the single object';
+    const also = isOther && id !== undefined ? [`It may also have overwritten ${this.#named(id)}.`] : [];
     const lines = [
       `${evidence}, so the check stopped. It may have overwritten ${name} of ${this.#lab.name}.`,
       ...this.#contentLines(single ?? record),
+      ...also,
       `The check has deleted nothing, so its own records remain. ${ADVICE}`,
     ];
     const creations = specimens.map(({ creation }) => creation);
