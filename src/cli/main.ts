@@ -41,6 +41,8 @@ export async function main(argv: readonly string[], parse: Parser = parseLazily)
     terminal.end();
     await interrupt.cleanUp(CLEANUP_MS);
     await terminal.drained().catch(() => {});
+    // At the exit, a run in progress saves the user's changed files, and names the copies.
+    terminal.resume();
     exit(exitCode);
   };
   const onSignal = () => {

@@ -141,6 +141,11 @@ export class Terminal {
     this.#isOver = true;
   }
 
+  /** Undoes `end`, for the listeners of the process's exit. */
+  resume(): void {
+    this.#isOver = false;
+  }
+
   /** Resolves when all output has been flushed. Throws if the result could not be written. */
   async drained(): Promise<void> {
     await new Promise<void>((resolve) => this.#print('', resolve));

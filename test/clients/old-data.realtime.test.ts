@@ -6,6 +6,7 @@ import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
 import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { User } from '../cli/user.ts';
 
 const SERVER = `
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -154,4 +155,19 @@ it('is not started again after an interrupt of the check', async () => {
   const onPhase = (doing: string): void => void (doing.endsWith('trying requests') && interrupt.abort());
   const { valid } = await run({ scenario, signal: interrupt.signal, onPhase });
   expect([valid, user.read('starts.log'), user.read('db.txt')]).toEqual(['unknown', 'started\n', '']);
+});
+
+it('saves and names a copy if a second interrupt ends the command', async () => {
+  const interrupting = `if (method === 'PUT') {
+    for (const signal of ['SIGINT', 'SIGTERM']) process.kill(process.ppid, signal);
+    return;
+  }`;
+  const user = new User({
+    'target.yaml': TARGET.replace('{ http:', '{ check: false, http:'),
+    'server.mjs': SERVER.replace('response.end(', `${interrupting} response.end(`),
+    'db.txt': ' ',
+  });
+  const { stderr } = await user.run('test target.yaml --on local -t 30 --no-report');
+  const [, copy] = /exited before finishing.*saved as\s+(\S+)/s.exec(stderr) ?? [];
+  expect(copy && readFileSync(copy, 'utf8'), stderr).toBe(' ');
 });

@@ -89,6 +89,8 @@ nightly(() =>
     { timeout: 600_000 },
     async () => {
       const user = project(RUN + TESTS, { 'tests.sh': 'echo 1 >db.txt' });
+      // The node's user in the container must be able to read the server.
+      chmodSync(user.dir, 0o755);
       const { exitCode, stderr } = await user.run(`test target.yaml --on docker ${OPTIONS}`);
       expect([exitCode, stderr]).toEqual([254, expect.stringMatching(/db\.txt has changed.*saved as/s)]);
     },

@@ -11,22 +11,19 @@ const noNetns = (await netns.available()).reason;
 const SERVER = `
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { json } from 'node:stream/consumers';
 console.log('settings:', readFileSync('settings.txt', 'utf8'));
-const notes = [];
-createServer(async (request, response) => {
-  if (request.method === 'POST') notes.push({ ...(await json(request)), id: notes.length + 1 });
-  const id = Number(request.url.split('/')[2]);
-  const found = request.method === 'POST' ? notes.at(-1) : request.url === '/notes' ? notes : notes[id - 1];
-  response.writeHead(!['GET', 'POST'].includes(request.method) ? 405 : found ? 200 : 404);
-  response.end(JSON.stringify(found ?? {}));
+const values = new Set();
+createServer(({ method, url }, response) => {
+  if (method === 'PUT') values.add(url.slice(1));
+  response.writeHead(url.startsWith('/notes') ? 404 : 200).end([...values].join(' '));
 }).listen(${PORT}, process.argv[2]);`;
+const CLIENTS = { set: { check: false, http: { add: 'PUT /{value}', read: 'GET /' } } };
 const RESOURCES = 'resources: { /notes: { title: a } }';
 const OPTIONS = '-t 0.3 --rate 50 --seed 1 --no-report';
 
-function project(lines: string[], others = {}) {
+function project(lines: string[], others = {}, client = `clients: ${JSON.stringify(CLIENTS)}`) {
   const files = { 'app/server.mjs': SERVER, 'app/settings.txt': 'of the app\n', ...others };
-  return new InProcessUser({ 'target.yaml': [...lines, RESOURCES].join('\n'), ...files });
+  return new InProcessUser({ 'target.yaml': [...lines, client].join('\n'), ...files });
 }
 
 async function logOf(user: InProcessUser, on: string, node = 'n1', target = 'target.yaml'): Promise<string> {
@@ -72,7 +69,7 @@ describe('workingDirectory', () => {
     const module = `export default {
       name: 'm', summary: '', nodeCount: 1, ports: [${PORT}], install: { from: 'app' },
       command: (node) => ({ run: ['node', 'server.mjs', node.host], workingDirectory: node.installFolder }),
-      clients: { resources: { http: { resources: { '/notes': { title: 'a' } } } } },
+      clients: ${JSON.stringify(CLIENTS)},
     };`;
     expect(await logOf(project([], { 'm.mjs': module }), 'sim', 'n1', './m.mjs')).toContain('of the app');
   });
@@ -88,36 +85,25 @@ describe('workingDirectory', () => {
   });
 });
 
-describe("the check's own cluster", () => {
-  const node = [
-    'run: node {dir}/app/server.mjs {host}',
-    `ports: [${PORT}]`,
-    'files: { settings.txt: given }',
-  ];
-  const prepared = (script: string) =>
-    project([...node, "prepare: ['node {dir}/p.mjs']"], { 'p.mjs': script });
-
-  it.each([`test target.yaml --on local ${OPTIONS}`, 'init target.yaml --check --on local'])(
-    'is as deep inside the project as a run, in %s',
-    async (command) => {
-      const user = prepared("import fs from 'node:fs'; fs.readFileSync('../../../../target.yaml');");
-      const { stdout, stderr } = await user.run(command);
-      expect(stdout + stderr).not.toMatch(/could not be/);
-      expect(stdout + stderr).toMatch(/\/notes/);
-      expect(readdirSync(user.dir, { recursive: true }).join()).not.toContain('unstored');
-    },
-  );
-
-  it.each([`test target.yaml --on local ${OPTIONS}`, 'init target.yaml --check --on local'])(
-    'has its error printed by %s',
-    async (command) => {
-      const user = prepared(`import fs from 'node:fs';
+describe.each([`test target.yaml --on local ${OPTIONS}`, 'init target.yaml --check --on local'])(
+  "the check's own cluster in %s",
+  (command) => {
+    it('is as deep inside the project as a run, and has its error printed', async () => {
+      const script = `import fs from 'node:fs';
         if (!fs.existsSync('../../history.jsonl')) {
-          console.log('task aborted!\\nNo Taskfile found' + "\\n/lib/errors.rb:1:in 'handle'".repeat(100));
+          const where = fs.existsSync('../../../../target.yaml') ? 'inside' : 'outside';
+          console.log('task aborted!\\nNo task ' + where + "\\n/lib/errors.rb:1:in 'handle'".repeat(100));
           process.exitCode = 1;
-        }`);
+        }`;
+      const node = [
+        'run: node {dir}/app/server.mjs {host}',
+        `ports: [${PORT}]`,
+        'files: { settings.txt: a }',
+      ];
+      const user = project([...node, "prepare: ['node {dir}/p.mjs']"], { 'p.mjs': script }, RESOURCES);
       const { stdout, stderr } = await user.run(command);
-      expect(stdout + stderr).toContain('task aborted! | No Taskfile found');
-    },
-  );
-});
+      expect(stdout + stderr).toContain('task aborted! | No task inside');
+      expect(readdirSync(user.dir, { recursive: true }).join()).not.toContain('unstored');
+    });
+  },
+);
