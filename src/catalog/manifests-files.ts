@@ -1,5 +1,14 @@
 /** Finds the files of Kubernetes manifests, and tells them from Compose files and target files. */
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import path from 'node:path';
 import { DEFAULT_COMPOSE_FILES, isDataFile } from '../core/compose-files.ts';
 import { MANIFESTS_BYTES_MAX } from '../core/limits.ts';
@@ -18,6 +27,7 @@ const RENDERERS: readonly (readonly [RegExp, string])[] = [
 ];
 const OF_OTHER_FILES = /^["']?(services|include|run|use|roles|clients|manifests|target)["']?\s*:/m;
 const API_VERSION = /(^[\s-]*|[{,]\s*)["']?apiVersion["']?\s*:/m;
+const START_BYTES = 64 * 1024;
 const KIND = /^["']?kind["']?\s*:/m;
 
 export function rendererOf(file: string): string | undefined {
@@ -33,6 +43,20 @@ function textOf(file: string, fallback = ''): string {
   }
 }
 
+/** The start of a file that is too large to load, so that the right loader reports its size. */
+function startOf(file: string): string {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(file, 'r');
+    const bytes = Buffer.alloc(START_BYTES);
+    return bytes.toString('utf8', 0, readSync(descriptor, bytes));
+  } catch {
+    return '';
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
+
 /** A data file with nothing but comments and document markers, as a renderer that fails may leave. */
 export function isEmptyFile(file: string): boolean {
   return (
@@ -45,7 +69,7 @@ export function isEmptyFile(file: string): boolean {
 
 export function isManifestsFile(file: string): boolean {
   if (rendererOf(file) !== undefined) return true;
-  const text = isDataFile(file) ? textOf(file) : '';
+  const text = isDataFile(file) ? textOf(file) || startOf(file) : '';
   return (API_VERSION.test(text) || KIND.test(text)) && !OF_OTHER_FILES.test(text);
 }
 

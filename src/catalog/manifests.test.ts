@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { User } from '../../test/cli/user.ts';
 import { Catalog } from '../catalog.ts';
+import { MANIFESTS_BYTES_MAX } from '../core/limits.ts';
 import { maskOf } from '../run/mask.ts';
 import { isManifestsDirectory, isManifestsFile } from './manifests-files.ts';
 import { parseManifests } from './manifests-yaml.ts';
@@ -38,6 +39,11 @@ const piped = (text) => {
   return () => stream;
 };
 const nodesOf = ({ layout }) => layout.map(({ id }) => id).join();
+
+it('names the limit that a file of manifests exceeds', async () => {
+  const text = yaml('a').padEnd(MANIFESTS_BYTES_MAX + 1, '\n');
+  await expect(load({ 'big.yaml': text }, 'big.yaml')).rejects.toMatchObject({ code: 'too-large' });
+});
 
 it.each([
   [
