@@ -31,6 +31,7 @@ import {
   argumentOf,
   checkSuccess,
   functionOf,
+  isError,
   isKnownFunction,
   isNemesis,
   isOpType,
@@ -339,8 +340,11 @@ export class Records implements RecordSink {
     if (named === 'invoke') this.#requests.set(process, request);
     const { f, key } = request;
     let [type, value, error] = [named as OpType, request.argument, mapping.get('error', record)];
+    // In Jepsen, a read that fails has observed nothing. Other recorders let the read of a missing key fail.
+    const mayReportNoKey =
+      named !== 'invoke' && isError(error) && isRead(request.kind) && !mapping.hasJepsenForm;
     if (named === 'ok') ({ type, result: value, error } = this.#operations.success(record, request));
-    else if (named === 'return' || named === undefined)
+    else if (named === 'return' || named === undefined || mayReportNoKey)
       ({ type, result: value, error } = this.#operations.response(record, request));
     else if (named !== 'invoke' && isBlank(mapping.get('value', record)))
       value = mapping.get('value', record);

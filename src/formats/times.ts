@@ -179,6 +179,11 @@ export class Times {
   }
 }
 
+/** Whether the value is a date, a clock time or a Unix time. Any other number may as well be a count. */
+export function isWallTime(value: unknown): boolean {
+  return isoTimeNs(String(value)) !== undefined || epochUnitOf(numericTime(value) ?? 0) !== undefined;
+}
+
 export function epochUnitOf(time: number): TimeUnit | undefined {
   return TIME_UNITS.find((unit) => {
     const seconds = (time * UNITS[unit].ns) / 1e9;

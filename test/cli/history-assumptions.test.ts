@@ -81,9 +81,15 @@ describe('times', () => {
     expect(await verdict(jsonLines(events))).toBe(true);
   });
 
+  it('may be in a column of any name, in another order than the rows', async () => {
+    const rows = ['0,write,1,23:59:57', '0,read,1,00:00:01', '1,write,2,23:59:59'];
+    await expectChoice(csv('client,op,value,when', ...rows), '--fields time=when', false);
+  });
+
   it('are rejected if their day or their notation is unknown', async () => {
     const spread = staleRead('01:00:00,01:00:01', '14:00:00,14:00:01', '14:00:02,14:00:03');
     expect(await verdict(named(spread))).toContain('on which day');
+    expect(await verdict(named(staleRead('1s,2s', '3s,4s', '5s,6s')))).toContain('"2s" cannot be read');
     const local = staleRead(...[1, 3, 5].map((s) => `Mar 5 10:00:0${s},Mar 5 10:00:0${s + 1}`));
     expect(await verdict(local)).toMatch(
       /"began", "over" may hold the times.*"Mar 5 10:00:01" cannot be read/,
@@ -167,6 +173,14 @@ describe('one record for each statement', () => {
     expect(await verdict(lostUpdate('b,COMMIT,,'))).toBe(false);
     expect(await verdict(lostUpdate('b,ROLLBACK,,'))).toBe(true);
     expect(await verdict(lostUpdate('c,get,p,2'))).toBe(true);
+  });
+
+  it('need no clients', async () => {
+    const anonymous = skew.map((row) => row.slice(2));
+    const columns = 'op,key,value,start,end,unit';
+    await expectChoice(csv(columns, ...anonymous), '--fields transaction=unit', false);
+    const commits = ['commit,,,4,5,u0', 'commit,,,18,19,u1', 'commit,,,20,21,u2'];
+    expect(await verdict(csv(columns, ...anonymous, ...commits))).toBe(false);
   });
 
   it('show a read of an aborted write', async () => {
@@ -303,6 +317,22 @@ describe('a result in a column with an unknown name', () => {
     expect(await verdict(history(one))).toBe(true);
   });
 
+  it('may say that a delete found nothing in a store with cas', async () => {
+    await expectChoice(
+      inTurn(write(1), cas(1, 2, {}), { op: 'del', result: 0 }),
+      'model=cas-register',
+      false,
+    );
+  });
+
+  it('may be the error of a read without a result', async () => {
+    await expectChoice(
+      inTurn(write('a'), read('a'), read(null, { remark: 'socket closed' })),
+      'error=remark',
+      true,
+    );
+  });
+
   it('is no count if a put returns 0 too', async () => {
     expect(await verdict(inTurn(write('a', { result: 0 }), read('a'), { op: 'del', result: 0 }))).toBe(true);
   });
@@ -341,9 +371,37 @@ describe('advice', () => {
     expect(await verdict(text)).toContain('pass --outcomes huh=info');
   });
 
+  it('is not needed for a store with append and cas', async () => {
+    const calls = [
+      { op: 'append', value: 'p' },
+      { op: 'cas', from: 'p', to: 'q' },
+      { op: 'get', value: 'q' },
+    ];
+    expect(await verdict(inTurn(...calls))).toBe(true);
+  });
+
+  it('promises no valid verdict for an excerpt', async () => {
+    const read = (n: number, a: number) =>
+      `  T${n} = {:type :ok, :f :read, :value {:a ${a}, :b ${9 - a}}, :process ${n}, :time ${n}, :index ${n}}`;
+    const { reasons } = await check(csv('Let:', read(1, 4), read(2, 5)));
+    expect(reasons[0]).toContain('UNKNOWN with --checker bank');
+  });
+
   it('is not needed for kinds of event in a column with the name of a function', async () => {
     const rows = ['0,write,in,1', '0,write,out,1', '1,read,in,', '1,read,out,1', '1,read,in,', '1,read,out,'];
     expect(await verdict(csv('client,what,command,value', ...rows))).toBe(false);
+  });
+
+  it('is not needed for kinds of event in a table without a header', async () => {
+    const rows = [
+      '7,write,p,10,in,1',
+      '7,write,p,11,out,1',
+      '8,write,q,12,in,2',
+      '7,read,p,13,in,',
+      '8,write,q,14,out,2',
+    ];
+    expect(await verdict(csv(...rows, '7,read,p,15,out,1'))).toBe(true);
+    expect(await verdict(csv(...rows, '7,read,p,15,out,2'))).toBe(false);
   });
 
   it('is not needed for a first transaction without a client and a start', async () => {

@@ -164,10 +164,12 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   const warned = warningFields(warningsOf({ subject, found }));
   const destination = { runsDir: runsDirOf(options), out: options.text('out'), stem };
   const reproduce = commandOf(subject.run === undefined ? names : [subject.name], options);
-  const alternatives = shownChoices(found.alternatives ?? []).map(({ valid, choice }) => ({
-    valid,
-    command: `${reproduce} ${choice}`,
-  }));
+  const alternatives = shownChoices(found.alternatives ?? [])
+    .filter(({ valid }) => valid !== 'unknown')
+    .map(({ valid, choice }) => ({
+      valid,
+      command: `${reproduce} ${choice}`,
+    }));
   terminal.print([
     `${terminal.paint.verdict(qualifiedVerdict(valid, [warned]), valid)}  ${subject.name}`,
     ...warningLines(warned, terminal.paint),

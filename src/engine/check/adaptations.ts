@@ -11,7 +11,7 @@ import { type CheckerRequest, fittingNames, REGISTER_TXN_CHECKERS } from './chec
 import { mapped } from './client-events.ts';
 import { withDeclaredState } from './declared-state.ts';
 import { asTimestamps, withFunctionNames } from './function-names.ts';
-import { asRegisters, needsRegisters, withEquatedValues } from './key-value.ts';
+import { asRegisters, needsRegisters, withEquatedValues, withObservingDeletes } from './key-value.ts';
 import { ECHO_CHECKERS, shapeMismatch, withOpaqueValues, withUnwrappedResults } from './result-shapes.ts';
 
 export interface Adapted {
@@ -45,7 +45,7 @@ export async function adapted(
   const subject = withDeclaredState(await withPlainValues(named, request, catalog), request);
   if (needsRegisters(subject, request))
     return { subject: asRegisters(subject), request: { ...request, model: request.model ?? 'register' } };
-  return forTransactions(withEquatedValues(subject), request, catalog);
+  return forTransactions(withEquatedValues(withObservingDeletes(subject, request)), request, catalog);
 }
 
 /** Other checkers, such as `crdt`, give their own meaning to results that differ in shape from the writes. */

@@ -64,6 +64,26 @@ export function undecided(found: Pick<CheckVerdict, 'faults'>, reason: string, h
   return { ...found, valid: 'unknown', results: [], reasons: [reason], hint };
 }
 
+/**
+ * Of readings that are all invalid, the one that explains the longest start of its history. A reading that
+ * takes two keys for one fails at the first read of the older key. The right one fails only at the real defect.
+ */
+export function leastBlaming<Reading extends CheckedReading>(readings: readonly Reading[]): Reading {
+  return readings.reduce((best, each) => (explainedShare(each) > explainedShare(best) ? each : best));
+}
+
+/** The fraction of the events that precede the last operation of the earliest witness. */
+function explainedShare({ subject, found, extent }: CheckedReading): number {
+  const { before, total } = extent ?? { before: 0, total: subject.history.length };
+  let explained = subject.history.length;
+  for (const { ops } of found.results.flatMap(({ anomalies }) => anomalies))
+    explained = Math.min(
+      explained,
+      ops.reduce((last, index) => Math.max(last, index), 0),
+    );
+  return (before + explained) / total;
+}
+
 export function withoutNotes(context: Context): Context {
   return { ...context, observer: { ...context.observer, note() {} } };
 }

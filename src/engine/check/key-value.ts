@@ -46,8 +46,25 @@ export function asRegisters(subject: LoadedHistory): LoadedHistory {
   return { ...subject, history, notes: [...subject.notes, note] };
 }
 
-export function isDeleteOfNothing({ type, f, error }: Op): boolean {
-  return type === 'ok' && f === 'delete' && error !== undefined && saysNoKey(wordOf(error));
+/** With `--model cas-register`, a delete that found no key is a read of null, as it is in `asRegisters`. */
+export function withObservingDeletes(subject: LoadedHistory, request: CheckerRequest): LoadedHistory {
+  const { history } = subject;
+  if (
+    (request.model ?? request.checkerOptions?.model) !== 'cas-register' ||
+    !hasEvent(history, isDeleteOfNothing)
+  )
+    return subject;
+  const completionOf = ({ index }: Op) => history.op(Math.max(index, history.pairOf(index)));
+  return {
+    ...subject,
+    history: mapped(history, (op) => (isDeleteOfNothing(completionOf(op)) ? { ...op, f: 'read' } : op)),
+  };
+}
+
+/** In a store with `cas`, a delete has been renamed to a write of null. */
+export function isDeleteOfNothing({ type, f, value, error }: Op): boolean {
+  const isDelete = f === 'delete' || (f === 'write' && value === null);
+  return type === 'ok' && isDelete && error !== undefined && saysNoKey(wordOf(error));
 }
 
 /** True if the clients themselves tell apart two values that `kv` equates. */

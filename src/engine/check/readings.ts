@@ -17,6 +17,7 @@ import {
   type CheckedReading,
   type Disagreement,
   disputed,
+  leastBlaming,
   undecided,
   withoutNotes,
   withWarnings,
@@ -46,7 +47,7 @@ export async function checkReadings(
   if (all.length === 0) return checked(candidates[0]!, context);
   const isUnconfirmed = all.some(({ subject, found }) => found.valid === true && subject.unconfirmed);
   const agree = !isUnconfirmed && all.every((each) => outcomeOf(each) === outcomeOf(all[0]!));
-  const { subject, found, choice } = agree ? leastBlaming(all) : all[0]!;
+  const { subject, found, choice } = agree && all[0]!.found.valid === false ? leastBlaming(all) : all[0]!;
   const choices = [...new Set([choice, ...all.map((each) => each.choice)])];
   const shown = all.length > CHOICES_SHOWN_MAX ? [choices[0], `and ${all.length - 1} more`] : choices;
   const same =
@@ -63,21 +64,6 @@ export async function checkReadings(
 /** An option that decides one unknown reading is advice only if it decides the others in the same way. */
 function outcomeOf({ found }: CheckedReading): string {
   return JSON.stringify([found.valid, found.alternatives]);
-}
-
-/**
- * Of readings that are all invalid, the one that explains the longest start of its history. A reading that
- * takes two keys for one fails at the first read of the older key. The right one fails only at the real defect.
- */
-function leastBlaming<Reading extends CheckedReading>(readings: readonly Reading[]): Reading {
-  const explainedShare = ({ subject, found, extent }: Reading): number => {
-    const { before, total } = extent ?? { before: 0, total: subject.history.length };
-    const ends = found.results.flatMap(({ anomalies }) => anomalies.map(({ ops }) => highest(ops)));
-    return (before - highest(ends.map((end) => -end))) / total;
-  };
-  const highest = (numbers: readonly number[]) => numbers.reduce((a, b) => Math.max(a, b), -Infinity);
-  if (readings[0]!.found.valid !== false) return readings[0]!;
-  return readings.reduce((best, each) => (explainedShare(each) > explainedShare(best) ? each : best));
 }
 
 /** Lists the verdicts without the leading questions whose answers all give the same ones. */

@@ -96,6 +96,13 @@ const RULES: readonly Rule[] = [
     promise: 'a delete reports a missing key only when the key is missing',
     isPlausible: ({ history }) => isPlainStore(history) && hasEvent(history, isDeleteOfNothing),
   },
+  {
+    after: 'linearizable',
+    option: ['model', 'cas-register'],
+    promise: 'a delete reports a missing key only when the key is missing',
+    isPlausible: ({ history }, { model }) =>
+      model === 'cas-register' && history.fs.includes('cas') && hasEvent(history, isDeleteOfNothing),
+  },
   { after: 'monotonic', checker: 'counter', promise: 'the counter starts at 0' },
   {
     after: 'monotonic',

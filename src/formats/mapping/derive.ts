@@ -5,6 +5,7 @@ import { type OpFields, PROCESS_MAX } from '../../store/op-parser.ts';
 import { fieldNamed, unitInName } from '../field-names.ts';
 import { roleOfName } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';
+import { isWallTime } from '../times.ts';
 import {
   askAboutKey,
   bindArgument,
@@ -14,7 +15,14 @@ import {
   releaseResponseIds,
 } from './data-columns.ts';
 import { Draft, JEPSEN_EXTRAS } from './draft.ts';
-import { bindEventTime, bindPairing, bindResultTags, bindType, inferReturnWord } from './event-columns.ts';
+import {
+  askAboutTime,
+  bindEventTime,
+  bindPairing,
+  bindResultTags,
+  bindType,
+  inferReturnWord,
+} from './event-columns.ts';
 import { askAboutExpiry, askAboutPreviousValues, askAboutRevisions } from './extra-columns.ts';
 import { askAboutRuns, askAboutTransactions } from './group-columns.ts';
 import { bindDuration, bindInterval, durationCandidates, orderList } from './interval-columns.ts';
@@ -32,7 +40,12 @@ import { bindAdjacentTimes, bindPositionalValue } from './positional-columns.ts'
 import { isBlank, type Profile } from './profile.ts';
 import type { Question } from './question.ts';
 import { bindRange } from './range-columns.ts';
-import { askAboutCasFlags, askAboutDeleteCounts, askAboutHttpStatuses } from './result-columns.ts';
+import {
+  askAboutCasFlags,
+  askAboutDeleteCounts,
+  askAboutErrorTexts,
+  askAboutHttpStatuses,
+} from './result-columns.ts';
 import { askAboutAmounts, inferResults, requireTotals } from './result-conventions.ts';
 import { askAboutOrderlessTimes, inferFirstHour, rejectUnreadableTimes } from './time-evidence.ts';
 import { releaseTimedResults } from './timed-results.ts';
@@ -64,6 +77,7 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   askAboutHttpStatuses,
   askAboutCasFlags,
   askAboutDeleteCounts,
+  askAboutErrorTexts,
   requireTotals,
   askAboutAmounts,
   bindRange,
@@ -145,5 +159,7 @@ function bindShape(draft: Draft): Question | undefined {
   const mayHaveDurations = mapping.has('time') && durationCandidates(draft).length > 0;
   if (!mapping.hasJepsenForm || mayHaveDurations || mapping.options.sequential === 'yes')
     mapping.shape = 'list';
-  return undefined;
+  // Without events to pair, a number that rises within each client is more likely its count of calls.
+  const clocks = draft.spare().filter((column) => draft.share(column, isWallTime) === 1);
+  return mapping.shape === 'list' ? askAboutTime(draft, clocks) : undefined;
 }

@@ -6,6 +6,7 @@ import { type Field, fieldNamed } from '../field-names.ts';
 import { EarlierLineError } from '../line-order.ts';
 import { roleOfName } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';
+import { endsTransaction } from '../transactions.ts';
 import { isNemesis, usualFunction } from '../vocabulary.ts';
 import { Mapping } from './mapping.ts';
 import { type Column, isBlank, type Profile } from './profile.ts';
@@ -158,7 +159,10 @@ function clientRecords({ sample, columns }: Profile, mapping: Mapping): OpFields
   const signs = (['process', 'key', 'value', 'output', 'end'] as const).flatMap(named);
   const records = [...sample.keys()].filter((each) => !actors.some((column) => isNemesis(column.in(each))));
   const isOperationWord = (value: unknown) =>
-    usualFunction(value) !== undefined || (mapping.eventType(value) ?? 'info') !== 'info';
+    usualFunction(value) !== undefined ||
+    // Where calls have clients, a commit without one is a remark of the server.
+    (named('process').length === 0 && endsTransaction(value)) ||
+    (mapping.eventType(value) ?? 'info') !== 'info';
   const operations = records.filter(
     (record) =>
       signs.some((column) => !isBlank(column.in(record))) || Object.values(record).some(isOperationWord),

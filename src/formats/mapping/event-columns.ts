@@ -3,7 +3,7 @@ import { excerpt } from '../../store/line-error.ts';
 import type { OpFields } from '../../store/op-parser.ts';
 import { fieldNamed, nameRank, quotedNames } from '../field-names.ts';
 import { isStrongWord, looksLikeError, meaningOfWord, roleOfName, wordOf } from '../outcome-words.ts';
-import { numericTime } from '../times.ts';
+import { endTime, numericTime } from '../times.ts';
 import { argumentOf, isOpType, isRead, usualFunction } from '../vocabulary.ts';
 import type { Draft } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
@@ -63,6 +63,7 @@ export function bindResultTags(draft: Draft): undefined {
 /** Whatever its words are, a column holds the kind of event if it pairs up the records of each process. */
 function bindAlternating(draft: Draft): boolean {
   const { mapping, head } = draft;
+  const { hasNames } = draft.profile;
   const isOneCall = ([invocation, completion]: Pair) => {
     const [argument, result] = [mapping.get('value', invocation), mapping.get('value', completion)];
     if (mapping.get('output', invocation)) return false;
@@ -76,6 +77,8 @@ function bindAlternating(draft: Draft): boolean {
   };
   // Two clients that take turns alternate too, but then the second record of a pair adds nothing to the
   // first.
+  const fillsCell = ([invocation, completion]: Pair) =>
+    Object.keys(completion).some((name) => isBlank(invocation[name]) && !isBlank(completion[name]));
   const addsResult = ([invocation, completion]: Pair) =>
     !mapping.get('value', invocation) &&
     Boolean(mapping.get('output', completion) ?? mapping.get('value', completion));
@@ -91,12 +94,15 @@ function bindAlternating(draft: Draft): boolean {
       unknown.length > 1
     )
       continue;
-    const pairs = eventPairs(draft, mapping.columns.process[0], (each) => wordOf(column.in(each)) === first);
+    // A table without a header has no known column of clients or of values yet.
+    const pairs = [mapping.columns.process[0], ...(hasNames ? [] : draft.spare())]
+      .map((client) => eventPairs(draft, client, (each) => wordOf(column.in(each)) === first))
+      .find((each) => each?.length);
     if (
       pairs === undefined ||
       pairs.length < 0.4 * head.length ||
       !pairs.every(isOneCall) ||
-      !pairs.some(addsResult)
+      !pairs.some(hasNames ? addsResult : fillsCell)
     )
       continue;
     mapping.columns.type = [column];
@@ -164,7 +170,11 @@ export function bindPairing(draft: Draft): Question | undefined {
   if (mapping.isGiven('process') || eventPairs(draft, mapping.columns.process[0]) !== undefined)
     return undefined;
   const byPairing = new Map<string, Column>();
-  for (const column of draft.unbound()) {
+  // Without a header, what follows the function may be its key, which can pair the events by chance.
+  const { columns, hasNames } = draft.profile;
+  const leading = hasNames ? [] : columns.slice(0, Math.max(0, columns.indexOf(mapping.columns.f[0]!)));
+  const isLeading = leading.some((column) => eventPairs(draft, column)?.length);
+  for (const column of draft.unbound().filter((each) => !isLeading || leading.includes(each))) {
     const pairs = eventPairs(draft, column);
     if (!pairs?.length) continue;
     const isId = new Set(pairs.map(([each]) => column.in(each))).size === pairs.length;
@@ -175,7 +185,6 @@ export function bindPairing(draft: Draft): Question | undefined {
   return draft.bindOne('process', [...byPairing.values()]);
 }
 
-/** An ignored column that rises within each process, but not from line to line, may give the true order. */
 export function bindEventTime(draft: Draft): Question | undefined {
   const { mapping, head } = draft;
   const { columns } = mapping;
@@ -186,9 +195,16 @@ export function bindEventTime(draft: Draft): Question | undefined {
   );
   if (draft.lacks('time') && isSplit) columns.time = [...columns.end, ...columns.start];
   for (const field of ['start', 'end', 'duration'] as const) columns[field] = [];
+  return askAboutTime(draft, draft.spare());
+}
+
+/** An ignored column that rises within each process, but not from line to line, may give the true order. */
+export function askAboutTime(draft: Draft, columns: readonly Column[]): Question | undefined {
+  const { mapping, head } = draft;
   if (!draft.lacks('time') || mapping.options.ignoreTimes) return undefined;
-  const candidates = draft.spare().filter((column) => {
-    const times = head.map((record) => numericTime(column.in(record)) ?? Number.NaN);
+  const candidates = columns.filter((column) => {
+    const first = numericTime(draft.values(column)[0]) ?? 0;
+    const times = head.map((record) => endTime(column.in(record), first) ?? Number.NaN);
     const latest = new Map<unknown, number>();
     let [ties, isSorted] = [0, true];
     for (const [i, time] of times.entries()) {

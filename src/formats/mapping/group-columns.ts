@@ -2,6 +2,7 @@
 import type { OpFields } from '../../store/op-parser.ts';
 import { microName } from '../accesses.ts';
 import { quotedNames } from '../field-names.ts';
+import { wordOf } from '../outcome-words.ts';
 import { shareState } from '../runs.ts';
 import { numericTime } from '../times.ts';
 import { boundaryOf, endsTransaction } from '../transactions.ts';
@@ -69,7 +70,11 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
   if (!draft.lacks('transaction') || !draft.calls.some(stores) || !draft.calls.every(isStatement))
     return undefined;
   const rows = byStart(rowsOf(draft).filter(({ request }) => profile.head.has(request)));
-  const hasBoundaries = rows.some(({ kind }) => endsTransaction(kind));
+  const ends = rows.filter(({ kind }) => endsTransaction(kind));
+  // A checker of the user's may know the functions of a Jepsen test, and the user may have skipped them.
+  if (ends.some(({ f }) => mapping.hasJepsenForm || mapping.words.get(wordOf(f)) === 'skip'))
+    return undefined;
+  const hasBoundaries = ends.length > 0;
   // Single operations are often `aborted`, but hardly ever `committed`.
   const saysCommitted = draft.records.some((record) =>
     Object.values(record).some((each) => boundaryOf(each) === 'commit'),
@@ -79,11 +84,12 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
     if (groups === undefined || groups.every(({ length }) => length === 1)) return false;
     if (hasBoundaries)
       return groups.every((group) => !group.slice(0, -1).some(({ kind }) => endsTransaction(kind)));
-    return interleave(groups) && (saysCommitted || resembleTransactions(draft, groups));
+    return interleave(groups) && (saysCommitted || resembleTransactions(draft, groups, column));
   });
   if (hasBoundaries) {
     // Each client's statements between two commits are a transaction, whether or not a column says so.
     mapping.columns.transaction = candidates.length === 1 ? candidates : mapping.columns.process;
+    if (!mapping.has('transaction')) for (const { f } of ends) mapping.words.set(wordOf(f), 'skip');
     return undefined;
   }
   if (candidates.length === 0) return undefined;
@@ -110,7 +116,9 @@ function statementGroups({ mapping }: Draft, rows: readonly Row[], column: Colum
   const isCounted =
     groups.some((own) => own!.length > 1) &&
     groups.every((own) => own!.every((group, i) => idOf(group[0]!) === Number(idOf(all[0]![0]!)) + i)) &&
-    blocksOf(rows, idOf) === undefined &&
+    rows.some((row) =>
+      rows.some((later) => row.end < later.start && Number(idOf(later)) < Number(idOf(row))),
+    ) &&
     blocksOf(
       rows.toSorted((a, b) => a.position - b.position),
       idOf,
@@ -127,12 +135,18 @@ function interleave(groups: readonly Row[][]): boolean {
   });
 }
 
-function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
+function resembleTransactions(draft: Draft, groups: readonly Row[][], column: Column): boolean {
   const { mapping } = draft;
   const rows = groups.flat();
   const longer = groups.filter(({ length }) => length > 1);
   const isCommon = longer.length > 1 || longer[0]!.length * 2 >= rows.length;
-  const isPerClient = !mapping.has('process') || byClient(rows).length === groups.length;
+  const ids = groups.map(([first]) => String(column.in(first!.request)));
+  // In a file without clients, the ids may be those of the clients, unless new ones replace the old ones.
+  const isPerClient = mapping.has('process')
+    ? byClient(rows).length === groups.length
+    : groups.length < 3 ||
+      groups[0]!.at(-1)!.end >= groups.at(-1)![0]!.start ||
+      ids.some((id, i) => i > 0 && id.localeCompare(ids[i - 1]!, 'en', { numeric: true }) < 0);
   if (!isCommon || isPerClient || rows.length > groups.length * STATEMENTS_MEAN_MAX) return false;
   const writers = new Map<string, Row[][]>();
   const versionOf = ({ request }: Row, value: unknown) => valueId([mapping.get('key', request), value]);
@@ -144,7 +158,7 @@ function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
   const isEarly = (read: Row) =>
     writers
       .get(versionOf(read, resultIn(draft, read.response ?? {})))
-      ?.every((group) => group[0]!.client !== read.client && read.end < group.at(-1)!.start);
+      ?.every((group) => !group.includes(read) && read.end < group.at(-1)!.start);
   return rows.filter((row) => observes(row) && isEarly(row)).length <= EARLY_READS_MAX;
 }
 

@@ -12,6 +12,7 @@ import {
   epochUnitOf,
   isOpenEnd,
   isoTimeNs,
+  isWallTime,
   numericTime,
   TIME_UNITS,
   type TimeUnit,
@@ -157,8 +158,7 @@ export function bindInterval(draft: Draft): Question | undefined {
   const isClock = (column: Column) =>
     ['start', 'end'].includes(fieldNamed(column.name) ?? '') ||
     nameWords(column.path).some(isTimeWord) ||
-    isoTimeNs(String(draft.values(column)[0])) !== undefined ||
-    epochUnitOf(numericTime(draft.values(column)[0]) ?? 0) !== undefined;
+    isWallTime(draft.values(column)[0]);
   const evidence = (bounds: Bounds) => successions(draft, (record) => intervalBetween(bounds, record));
   const ordering = ordered.filter(
     (bounds) =>

@@ -51,17 +51,27 @@ export function bindPositionalValue(draft: Draft): Question | undefined {
   const filled = spareInOrder(draft).filter(
     (column) =>
       profile.columns.indexOf(column) > profile.columns.indexOf(mapping.columns.f[0]!) &&
-      calls.filter(stores).every(({ request }) => !isBlank(column.in(request))),
+      calls.filter(stores).every(({ request }) => !isBlank(column.in(request))) &&
+      // The completion of a write repeats its arguments, if it has them, but not its time.
+      calls
+        .filter(stores)
+        .every(
+          ({ request, response = {} }) => (column.in(response) ?? column.in(request)) === column.in(request),
+        ),
   );
   // A constant before the first column that varies is the only key.
   const first = filled.findIndex((column) => new Set(draft.records.map((each) => column.in(each))).size > 1);
   if (first < 0) return undefined;
   const candidates = filled.slice(first);
   if (candidates.length === 1 || !draft.lacks('key')) return draft.bindOne('value', candidates);
+  const mayBeValue = (column: Column) =>
+    !calls.some((call) => observes(call) && draft.isInvocation(call.request) && column.in(call.request));
   return {
     message: 'the table has no header; name its columns with --fields key=NAME,value=NAME',
-    answers: candidates.map(({ path }, i) => ({
-      options: { fields: i === 0 ? { value: path } : { key: candidates[i - 1]!.path, value: path } },
-    })),
+    answers: candidates
+      .map(({ path }, i) => ({
+        options: { fields: i === 0 ? { value: path } : { key: candidates[i - 1]!.path, value: path } },
+      }))
+      .filter((_, i) => mayBeValue(candidates[i]!) || !candidates.some(mayBeValue)),
   };
 }

@@ -39,6 +39,28 @@ export function askAboutHttpStatuses(draft: Draft): Question | undefined {
   };
 }
 
+/** A column that is mostly empty, and has text only in reads without a result, may say why they have none. */
+export function askAboutErrorTexts(draft: Draft): Question | undefined {
+  const { mapping, calls } = draft;
+  if (!draft.lacks('error') || mapping.has('type') || mapping.outcomeColumns.some(({ role }) => role))
+    return undefined;
+  const candidates = draft.spare().filter((column) => {
+    const filled = calls.filter(({ response }) => response && !isBlank(column.in(response)));
+    const reads = filled.filter(observes);
+    const hasText = responseCells(column, filled).every(
+      (each) => typeof each === 'string' && /[a-z]{3}/i.test(each),
+    );
+    const haveNoResult =
+      reads.length > 0 && reads.every(({ response }) => isBlank(resultIn(draft, response!)));
+    return hasText && haveNoResult && filled.length <= calls.length / 2;
+  });
+  if (candidates.length === 0) return undefined;
+  return {
+    message: `${quotedNames(candidates.map(({ path }) => path))} may hold errors, because the reads that have it return nothing`,
+    answers: [...whichColumn('error', candidates).answers, ignoring(candidates)],
+  };
+}
+
 /**
  * In `{"op": "cas", "status": "ok", "changed": false}`, the status may say only that a response came. If no
  * other function has the flag, it may say whether the cas swapped, or whether it was refused.

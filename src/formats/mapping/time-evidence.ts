@@ -1,8 +1,9 @@
 /** Tests what a check assumes about the times of a file: that they can be read, and that they order calls. */
 import { excerpt } from '../../store/line-error.ts';
-import { quotedNames } from '../field-names.ts';
+import { fieldNamed, quotedNames } from '../field-names.ts';
 import { clockHour, isOpenEnd, numericTime } from '../times.ts';
 import type { Draft } from './draft.ts';
+import type { Column } from './profile.ts';
 import { asFlags, ignoring, type Question } from './question.ts';
 
 const HOURS = Array.from({ length: 24 }, (_, hour) => hour);
@@ -41,10 +42,14 @@ export function inferFirstHour(draft: Draft): undefined {
 export function rejectUnreadableTimes(draft: Draft): undefined {
   const { mapping } = draft;
   if (mapping.shape !== 'list' || mapping.options.sequential !== undefined) return;
-  const isUnreadable = (value: unknown) => HAS_CLOCK.test(String(value)) && numericTime(value) === undefined;
-  const columns = draft.spare().filter((column) => draft.share(column, isUnreadable) > 0.5);
+  // The bounds of a range may have the names of times.
+  const hasRanges = draft.calls.some(({ kind }) => kind === 'range');
+  const isNamed = ({ name }: Column) => !hasRanges && ['start', 'end'].includes(fieldNamed(name) ?? '');
+  const isUnreadable = (column: Column) => (value: unknown) =>
+    (isNamed(column) ? /\d/ : HAS_CLOCK).test(String(value)) && numericTime(value) === undefined;
+  const columns = draft.spare().filter((column) => draft.share(column, isUnreadable(column)) > 0.5);
   if (columns.length < 2) return;
-  const example = excerpt(JSON.stringify(draft.values(columns[0]!).find(isUnreadable)));
+  const example = excerpt(JSON.stringify(draft.values(columns[0]!).find(isUnreadable(columns[0]!))));
   throw draft.rejection(
     `${quotedNames(columns.map(({ path }) => path))} may hold the times of a call, but ${example} cannot be read; ` +
       `write numbers, ISO 8601 times or clock times such as 10:00:01.250, or pass ${asFlags(ignoring(columns).options)}`,
