@@ -3,7 +3,7 @@ import { EXCHANGES_PER_OP_MAX } from '../core/history/exchanges.ts';
 import type { OpExchange } from '../core/history/op.ts';
 import type { Exchange } from './operation.ts';
 import type { Response } from './protocol.ts';
-import { HIDDEN } from './resources/foreign-records.ts';
+import { HIDDEN } from './resources/marks.ts';
 import { isObject } from './template.ts';
 
 /** A response up to this length is shown as it came. */

@@ -8,7 +8,7 @@ import type { Exchange } from '../operation.ts';
 import type { Response, Step } from '../protocol.ts';
 import { parseBody } from '../result.ts';
 import { isObject } from '../template.ts';
-import type { Marks } from './marks.ts';
+import { HIDDEN, type Marks } from './marks.ts';
 import { fieldAt, isContainer, pathsIn } from './paths.ts';
 
 /**
@@ -17,7 +17,6 @@ import { fieldAt, isContainer, pathsIn } from './paths.ts';
  */
 type Content = 'data' | 'acknowledgement' | 'error';
 
-export const HIDDEN = '…';
 const DEPTH_MAX = 32;
 /** A longer text in response to a write may be a page that lists records. */
 const ACKNOWLEDGEMENT_CHARS_MAX = 40;

@@ -9,6 +9,9 @@ import { enclosingList, fieldAt, pathsIn } from './paths.ts';
 
 type Format = 'text' | 'uuid' | 'integer';
 
+/** Stands for a value without a mark in a stored or printed response. */
+export const HIDDEN = '…';
+
 /** A tag without vowels spells no word that a server might filter or that a user might have written. */
 const TAG_LETTERS = 'bcdfghjklmnpqrstvwxz';
 const TAG_LENGTH = 5;

@@ -203,8 +203,8 @@ class CreateSearch {
   }
 
   /**
-   * Each subset has a mark, also in an id: the example's own id could overwrite a record of the user. Any other
-   * field may be a key too, so the subsets that leave out only one field come first.
+   * Each subset has a mark, also in an id: the example's own id could overwrite a record of the user. Any
+   * other field may be a key too, so the subsets that leave out only one field come first.
    */
   #subsets(): string[][] {
     const all = this.#fields;
