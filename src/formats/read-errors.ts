@@ -10,7 +10,10 @@ import type { Question } from './mapping/question.ts';
 import { type Meaning, meaningOfWord, saysInterrupted, wordOf } from './outcome-words.ts';
 import { isRead } from './vocabulary.ts';
 
-/** For `--outcomes`: every error of a read that may be a response. Errors that quote their key are too many to list. */
+/**
+ * For `--outcomes`: every error of a read that may be a response. Errors that quote their key are too many to
+ * list.
+ */
 const READ_ERROR = 'readerror';
 const WORDS_LISTED_MAX = 3;
 const WORDS_KEPT_MAX = 1000;

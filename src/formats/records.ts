@@ -117,7 +117,10 @@ export class Records implements RecordSink {
   #orphan: LineError | undefined;
   readonly #unsorted: Event[] = [];
   readonly #calls: (readonly [invocation: Event, completion: Event | undefined])[] = [];
-  /** The records above all calls that have neither a client nor a start, such as the first state of a database. */
+  /**
+   * The records above all calls that have neither a client nor a start, such as the first state of a
+   * database.
+   */
   readonly #setUp: { readonly record: OpFields; readonly line: number }[] = [];
   #isFinalPhase = false;
   #finalReadsFrom: number | undefined;

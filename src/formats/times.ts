@@ -45,7 +45,10 @@ export function clockHour(value: unknown): number | undefined {
   return hour === undefined ? undefined : Number(hour);
 }
 
-/** Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone, or since midnight for a clock time. */
+/**
+ * Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone, or since midnight for a clock
+ * time.
+ */
 export function isoTimeNs(text: string): bigint | undefined {
   if (CLOCK.test(text)) return isoTimeNs(`1970-01-01T${text[1] === ':' ? '0' : ''}${text}`);
   const [, date, clock, fraction = '', zone = 'Z'] = ISO.exec(text) ?? [];

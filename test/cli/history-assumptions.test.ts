@@ -473,7 +473,10 @@ describe('a file with unrelated columns', () => {
     attempt: (_, __, random) => Number(random(5) === 0),
   };
 
-  /** Each call takes effect at an instant inside its interval. The defect is a read of the first value at the end. */
+  /**
+   * Each call takes effect at an instant inside its interval. The defect is a read of the first value at the
+   * end.
+   */
   function simulated(random: Random, hasDefect: boolean) {
     const state = new Map<string, string>();
     const calls = Array.from({ length: 40 }, (_, i) => {

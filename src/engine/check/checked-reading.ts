@@ -9,8 +9,8 @@ import type { CheckerRequest } from './checker-selection.ts';
 export interface CheckedReading {
   readonly subject: LoadedHistory;
   readonly found: CheckVerdict;
-  /** For one of several runs: the number of events in the runs before it, and in all of them. */
-  readonly extent?: { readonly before: number; readonly total: number };
+  /** For one of several runs: its id, and the number of events in the runs before it and in all of them. */
+  readonly extent?: { readonly id: string; readonly before: number; readonly total: number };
 }
 
 /** Plausible choices that give different verdicts. */
@@ -66,7 +66,8 @@ export function undecided(found: Pick<CheckVerdict, 'faults'>, reason: string, h
 
 /**
  * Of readings that are all invalid, the one that explains the longest start of its history. A reading that
- * takes two keys for one fails at the first read of the older key. The right one fails only at the real defect.
+ * takes two keys for one fails at the first read of the older key. The right one fails only at the real
+ * defect.
  */
 export function leastBlaming<Reading extends CheckedReading>(readings: readonly Reading[]): Reading {
   return readings.reduce((best, each) => (explainedShare(each) > explainedShare(best) ? each : best));

@@ -137,13 +137,17 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
     if (invalid.length === 0 || own.found.valid !== false) continue;
     const best = leastBlaming([{ ...candidate, ...own }, ...invalid]);
     if (!invalid.includes(best)) continue;
-    const hint = `${question}; the history is invalid with ${best.choice} too, as shown`;
+    const run = best.extent === undefined ? '' : ` for run ${excerpt(best.extent.id)}`;
+    const hint = `${question}; the history is invalid with ${best.choice} too, as shown${run}`;
     own = { ...best, found: { ...best.found, hint } };
   }
   return own;
 }
 
-/** Checks each run of a file on its own. The result is that of the first invalid run, or else of the first unknown one. */
+/**
+ * Checks each run of a file on its own. The result is that of the first invalid run, or else of the first
+ * unknown one.
+ */
 async function checkedRuns(
   candidate: Candidate,
   runs: ReadonlyMap<string, LoadedHistory>,
@@ -157,14 +161,16 @@ async function checkedRuns(
     const reading = await checkedHistory(own, withoutNotes(context));
     const note = `the file has ${runs.size} runs, which are checked separately; the details are those of run ${excerpt(id)}`;
     const subject = { ...reading.subject, notes: [...reading.subject.notes, note] };
-    all.push({ ...reading, subject, extent: { before, total } });
+    all.push({ ...reading, subject, extent: { id, before, total } });
     if (reading.found.valid === false) break;
     before += run.history.length;
   }
   const withVerdict = (valid: Verdict) => all.find(({ found }) => found.valid === valid);
   const shown = withVerdict(false) ?? withVerdict('unknown') ?? all[0]!;
   for (const note of shown.subject.notes.concat(shown.found.note ?? [])) context.observer.note(note);
-  return shown;
+  // The options that decide one run have not been tried on the others.
+  const { alternatives, ...found } = shown.found;
+  return { ...shown, found };
 }
 
 async function checkedHistory(candidate: Candidate, context: Context): Promise<CheckedReading> {
@@ -206,7 +212,10 @@ async function checkedHistory(candidate: Candidate, context: Context): Promise<C
   return withNilReadsHint(decided, request, withoutNotes(context));
 }
 
-/** Knossos takes a read of nil for one without a result, so it accepts some of Jepsen's histories that are invalid here. */
+/**
+ * Knossos takes a read of nil for one without a result, so it accepts some of Jepsen's histories that are
+ * invalid here.
+ */
 async function withNilReadsHint(
   invalid: CheckedReading,
   request: CheckerRequest,

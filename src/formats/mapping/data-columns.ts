@@ -163,7 +163,8 @@ export function bindArgument(draft: Draft): Question | undefined {
     if (candidates.length === 1) mapping.columns.value.push(...candidates);
     else if (filled.length > 0 && (kind === 'write' || kind === 'put')) {
       const others = `the other fields are ${quotedNames(filled.map(({ path }) => path))}`;
-      const problem = `no ${kind} has a "value" (if that is right, pass ${asFlags({ fields: { value: mapping.columns.value[0]?.path ?? '' } })})`;
+      const confirmation = asFlags({ fields: { value: mapping.columns.value[0]?.path ?? '' } });
+      const problem = `no ${kind} has a "value" (if that is right, pass ${confirmation})`;
       throw draft.rejection(`${problem}; ${others}: map one with --fields value=NAME`, requests[0]);
     }
   }

@@ -60,9 +60,10 @@ function byStart(rows: readonly Row[]): Row[] {
 }
 
 /**
- * Client 1 reads and writes with the id 7, and client 2 does so in between with the id 8. As single operations
- * the four rows are fine, but as transactions they lose an update. A request id has one row, a host spans all
- * rows of its client, and a batch number spans several clients, so none of those is asked about.
+ * Client 1 reads and writes with the id 7, and client 2 does so in between with the id 8. As single
+ * operations the four rows are fine, but as transactions they lose an update. A request id has one row, a
+ * host spans all rows of its client, and a batch number spans several clients, so none of those is asked
+ * about.
  */
 export function askAboutTransactions(draft: Draft): Question | undefined {
   const { mapping, profile } = draft;
@@ -126,7 +127,10 @@ function statementGroups({ mapping }: Draft, rows: readonly Row[], column: Colum
   return isOwned || isCounted ? all : undefined;
 }
 
-/** Whether a group starts inside another one. If none does, they ran one at a time, and grouping changes nothing. */
+/**
+ * Whether a group starts inside another one. If none does, they ran one at a time, and grouping changes
+ * nothing.
+ */
 function interleave(groups: readonly Row[][]): boolean {
   const sorted = groups.toSorted((a, b) => a[0]!.start - b[0]!.start);
   return sorted.some((group, i) => {
@@ -163,9 +167,10 @@ function resembleTransactions(draft: Draft, groups: readonly Row[][], column: Co
 }
 
 /**
- * A column with the values 1, 1, 1, 2, 2, 2 may number runs that each start with an empty system, or batches of
- * one run. If a client's times start again with the next value, both readings are checked. Otherwise the runs
- * follow each other, and reading them as one can only add anomalies, so the question waits until one is found.
+ * A column with the values 1, 1, 1, 2, 2, 2 may number runs that each start with an empty system, or batches
+ * of one run. If a client's times start again with the next value, both readings are checked. Otherwise the
+ * runs follow each other, and reading them as one can only add anomalies, so the question waits until one is
+ * found.
  */
 export function askAboutRuns(draft: Draft): Question | undefined {
   const { mapping, profile } = draft;

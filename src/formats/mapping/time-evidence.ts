@@ -31,7 +31,8 @@ export function inferFirstHour(draft: Draft): undefined {
   const isOneDay = longest!.hour === hours[0] && longest!.idleHours > 0;
   if (!isOneDay && longest!.idleHours <= 2 * next!.idleHours)
     throw draft.rejection(
-      `the clock times in ${quotedNames(columns.map(({ path }) => path))} do not show on which day each call ran; write them with their dates`,
+      `the clock times in ${quotedNames(columns.map(({ path }) => path))} do not show on which day each call ran; ` +
+        'write them with their dates',
     );
   if (isOneDay) return;
   mapping.firstHour = longest!.hour;
