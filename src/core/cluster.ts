@@ -4,6 +4,7 @@
  */
 
 import type { Client } from './client.ts';
+import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { FileCoverage } from './code-coverage.ts';
 import type { ClusterView } from './context.ts';
 import type { Crash } from './crash.ts';
@@ -440,7 +441,39 @@ export interface Recovery {
   afterHeal(isLast: boolean): Eventual<Effect['evidence']>;
 }
 
-export interface Cluster {
+/** The members with which earlier releases returned a cluster's evidence. Add new evidence to `ClusterEvidence`. */
+interface SeparateEvidence {
+  /** @deprecated Use `evidence`. */
+  lastWords?(): readonly string[];
+  /** @deprecated Use `evidence`. */
+  readonly heldUp?: string | undefined;
+  /** @deprecated Use `evidence`. */
+  readonly starved?: readonly TimeSpan[];
+  /** @deprecated Use `evidence`. */
+  readonly egress?: EgressEvidence | undefined;
+  /** @deprecated Use `evidence`. */
+  readonly undecodedLinks?: readonly Required<Link>[];
+  /** @deprecated Use `evidence`. */
+  codeCoverage?(): readonly FileCoverage[];
+  /** @deprecated Use `evidence`. */
+  nodeFacts?(): readonly NodeFacts[] | undefined;
+  /** @deprecated Use `evidence`. */
+  readonly fileCalls?: FileCallCounts;
+  /** @deprecated Use `evidence`. */
+  nativeFiles?(): readonly string[];
+  /** @deprecated Use `evidence`. */
+  readonly inputDigests?: readonly FileDigest[];
+  /** @deprecated Use `evidence`. */
+  hostLookups?(): readonly HostLookup[];
+  /** @deprecated Use `evidence`. */
+  diskReach?(): CheckResult | undefined;
+  /** @deprecated Use `evidence`. */
+  unsyncedData?(): CheckResult | undefined;
+  /** @deprecated Use `evidence`. */
+  simulatorGaps?(): CheckResult | undefined;
+}
+
+export interface Cluster extends SeparateEvidence {
   readonly nodes: readonly NodeId[];
   /** The nodes that clients connect to. Default: all. */
   readonly clientNodes?: readonly NodeId[];
@@ -471,40 +504,14 @@ export interface Cluster {
   readonly invariants?: CheckResult | undefined;
   /** Set if the run has triggers. */
   readonly triggers?: TriggerSource | undefined;
-  /** The latest client errors and node log lines, as messages. Only for external servers. */
-  lastWords?(): readonly string[];
-  /** Set if the deployment itself has kept a node down while no fault was active: how it did. */
-  readonly heldUp?: string | undefined;
-  /** The periods in which other programs starved a real run of CPU. Complete once the cluster is closed. */
-  readonly starved?: readonly TimeSpan[];
   /** Whether the machine of a real run has just had too little CPU for the load. */
   readonly isSaturated?: boolean;
-  /** See `RunEvidence.egress`. Complete once the cluster is closed. */
-  readonly egress?: EgressEvidence | undefined;
-  /** See `RunEvidence.undecodedLinks`. */
-  readonly undecodedLinks?: readonly Required<Link>[];
-  /** What has run of the files of simulated Node programs. */
-  codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
   /** After `close`: the traffic of a real cluster, if that was recorded. */
   traffic?(): RecordedTraffic | undefined;
-  /** What each server has been seen to do. A real cluster looks during `health`. */
-  nodeFacts?(): readonly NodeFacts[] | undefined;
-  /** The calls with which simulated servers have changed their files under load. */
-  readonly fileCalls?: FileCallCounts;
-  /** The paths of the native programs and libraries that have run in the simulator. */
-  nativeFiles?(): readonly string[];
-  /** The inputs of a simulated run that are no files, such as its images. */
-  readonly inputDigests?: readonly FileDigest[];
-  /** The real paths that simulated programs have looked up. */
-  hostLookups?(): readonly HostLookup[];
-  /** Set if the run has disk faults, and a simulated server keeps its data out of their reach. */
-  diskReach?(): CheckResult | undefined;
-  /** Set if the power failures of servers have tested little. An invalid run omits it. */
-  unsyncedData?(): CheckResult | undefined;
-  /** Set if the simulator has refused a call of a native node. Only an invalid run reports it. */
-  simulatorGaps?(): CheckResult | undefined;
+  /** What the cluster has observed so far. It is complete once the cluster is closed. */
+  evidence?(): ClusterEvidence;
   /** Receives each recorded operation, so that the trace covers it. */
   observe?(op: NewOp): void;
   /** Heals every fault, regardless of which nemesis injected it. */

@@ -93,7 +93,7 @@ it.each([
 
 /** Pretends that the machine has starved the run between these seconds. */
 const starved = (fromS, untilS, alter) => (cluster) => {
-  cluster.starved = [{ fromNs: fromS * 1e9, untilNs: untilS * 1e9 }];
+  cluster.evidence = () => ({ stored: { starved: [{ fromNs: fromS * 1e9, untilNs: untilS * 1e9 }] } });
   alter?.(cluster);
 };
 const stalls = silent((s) => s > 2);

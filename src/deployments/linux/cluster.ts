@@ -8,6 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, Link, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
+import type { ClusterEvidence } from '../../core/cluster-evidence.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { type Crash, handlerCrash } from '../../core/crash.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
@@ -164,6 +165,12 @@ export class RealCluster implements Cluster {
     this.#state.begin();
     this.#endWatch ??=
       onNodeEvent && watchProcesses([...this.#backend.nodes.values()], this.time, onNodeEvent);
+  }
+
+  evidence(): ClusterEvidence {
+    const { heldUp, starved, egress, undecodedLinks } = this;
+    const stored = { heldUp, starved, egress, undecodedLinks, lastWords: this.lastWords() };
+    return { stored, unsyncedData: this.unsyncedData(), nodeFacts: this.nodeFacts() };
   }
 
   get starved(): readonly TimeSpan[] {

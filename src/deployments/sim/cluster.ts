@@ -2,6 +2,7 @@
 
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from '../../core/cluster.ts';
+import type { ClusterEvidence } from '../../core/cluster-evidence.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import type { FileCallCounts } from '../../core/file-calls.ts';
@@ -145,6 +146,20 @@ export class SimCluster implements Cluster {
 
   client(process: number, node: NodeId): Client {
     return this.#system.client(process, node);
+  }
+
+  evidence(): ClusterEvidence {
+    return {
+      stored: { lastWords: this.lastWords() },
+      diskReach: this.diskReach(),
+      unsyncedData: this.unsyncedData(),
+      simulatorGaps: this.simulatorGaps(),
+      code: this.codeCoverage(),
+      nodeFacts: this.nodeFacts(),
+      fileCalls: this.fileCalls,
+      nativeFiles: [...this.nativeFiles(), ...this.inputDigests],
+      hostLookups: this.hostLookups(),
+    };
   }
 
   codeCoverage(): readonly FileCoverage[] {

@@ -1,9 +1,8 @@
 /** The fifth phase of a run: collect what the journal and the closed cluster know into one record. */
+
 import type { Cluster } from '../../core/cluster.ts';
-import type { FileCoverage } from '../../core/code-coverage.ts';
+import type { ClusterEvidence } from '../../core/cluster-evidence.ts';
 import type { FaultRecord } from '../../core/faults/faults.ts';
-import type { HostLookup, NativeInput } from '../../core/fingerprint.ts';
-import type { NodeFacts } from '../../core/node-facts.ts';
 import type { NodeOutage } from '../../core/outage.ts';
 import { isShrunk } from '../../core/scenario.ts';
 import type { RunEvidence } from '../../core/verdict/run-evidence.ts';
@@ -24,21 +23,15 @@ export interface CollectOptions {
 }
 
 /** What the engine needs to know of a run, although the verdict does not depend on it. */
-export interface Measurements {
+export interface Measurements
+  extends Pick<ClusterEvidence, 'code' | 'nodeFacts' | 'fileCalls' | 'nativeFiles' | 'hostLookups'> {
   readonly counts: Counts;
   readonly durationMs: number;
   readonly trace?: Cluster['trace'];
   /** Only for a run with a recorder. */
   readonly outages?: readonly NodeOutage[];
-  readonly code?: readonly FileCoverage[];
-  readonly nodeFacts?: readonly NodeFacts[] | undefined;
-  readonly fileCalls?: Cluster['fileCalls'];
   /** The nemeses that declare `awaitsRequests`. */
   readonly awaitingNemeses?: readonly string[];
-  /** See `Cluster.nativeFiles` and `Cluster.inputDigests`; omitted if there are none. */
-  readonly nativeFiles?: readonly NativeInput[];
-  /** See `Cluster.hostLookups`; only with `nativeFiles`. */
-  readonly hostLookups?: readonly HostLookup[];
   /** The watchdog ended it because virtual time crawled. `evidence.incomplete` has the details. */
   readonly isTooSlow?: true;
   /** When the load ended, if `--short-recovery` has cut the recovery period short. */
@@ -53,24 +46,25 @@ export async function collect(
   const { cluster, parts, catalog, journal, mask } = system;
   const { history, logs } = journal;
   const scenario = round.load.wait.finalScenario();
-  const evidence = { ...runEvidence(system, round), ...inherited };
+  const { stored = {}, diskReach, unsyncedData, simulatorGaps, ...measured } = cluster.evidence?.() ?? {};
+  const evidence = { ...runEvidence(system, round), ...withoutEmptyFields(stored), ...inherited };
   const faults = journal.faults();
   const listed = scenario === system.scenario ? parts.checkers : await checkersOf(scenario, catalog);
   const checkers = [...listed, ...(cluster.checkers ?? [])];
   const checks = await loadChecks({ scenario, checkers, isExternal: evidence.isExternal, logs }, catalog);
-  const observed = [...clusterResults(system, round.end, faults), ...(await system.userErrors.results())];
-  const caveat = (isInvalid: boolean): CheckResult | undefined =>
-    isInvalid ? cluster.simulatorGaps?.() : cluster.unsyncedData?.();
+  const observed = [
+    ...clusterResults(system, round.end, faults, diskReach),
+    ...(await system.userErrors.results()),
+  ];
+  const caveat = (isInvalid: boolean): CheckResult | undefined => (isInvalid ? simulatorGaps : unsyncedData);
   const record = { scenario, history, faults, logs, evidence, checks, observed, caveat, mask };
-  return { record, measurements: measure(system, round) };
+  return { record, measurements: measure(system, round, measured) };
 }
 
 function runEvidence(system: System, { load, end }: Round): RunEvidence {
-  const { cluster, journal, signal } = system;
+  const { journal, signal } = system;
   const { history } = journal;
   const { durationMs: _durationMs, observed: _observed, ...gaps } = end;
-  const { starved = [], egress, undecodedLinks = [], heldUp } = cluster;
-  const lastWords = cluster.lastWords?.() ?? [];
   const { incomplete } = load.wait;
   const fittedRate = load.fittedRate?.lowered;
   return {
@@ -83,13 +77,14 @@ function runEvidence(system: System, { load, end }: Round): RunEvidence {
     ...(incomplete !== undefined && { incomplete }),
     ...gaps,
     ...(signal?.aborted && { interrupted: true }),
-    ...(heldUp !== undefined && { heldUp }),
-    ...(starved.length > 0 && { starved }),
     ...(fittedRate !== undefined && { fittedRate }),
-    ...(egress !== undefined && { egress }),
-    ...(undecodedLinks.length > 0 && { undecodedLinks }),
-    ...(lastWords.length > 0 && { lastWords }),
   };
+}
+
+function withoutEmptyFields(stored: NonNullable<ClusterEvidence['stored']>): Partial<RunEvidence> {
+  const isEmpty = (value: unknown): boolean =>
+    value === undefined || (Array.isArray(value) && value.length === 0);
+  return Object.fromEntries(Object.entries(stored).filter(([, value]) => !isEmpty(value)));
 }
 
 /** A shrunk plan may have a nemesis only for a leftover heal, and then does not claim to test it. */
@@ -103,27 +98,31 @@ function testedNemeses({ scenario, plan, parts }: System): string[] {
     .map(({ name }) => name);
 }
 
-function clusterResults(system: System, end: RunEnd, faults: readonly FaultRecord[]): CheckResult[] {
-  const { scenario, parts, cluster } = system;
+function clusterResults(
+  system: System,
+  end: RunEnd,
+  faults: readonly FaultRecord[],
+  diskReach: CheckResult | undefined,
+): CheckResult[] {
+  const { scenario, parts } = system;
   // A server that exits before it is ready may only be misconfigured.
   const hasRun = (end.notReady === undefined || !isExternal(system)) && !end.isAborted;
-  const ofNodes = hasRun ? [...nodeResults(system, faults), cluster.diskReach?.()] : [];
+  const ofNodes = hasRun ? [...nodeResults(system, faults), diskReach] : [];
   const atEnd = scenario.schedule === undefined ? withMissedRoles(end.observed, faults, parts) : end.observed;
   return [...ofNodes, ...atEnd].filter((each) => each !== undefined);
 }
 
-function measure({ cluster, parts, journal, recorder, mask }: System, { load, end }: Round): Measurements {
+function measure(system: System, { load, end }: Round, measured: ClusterEvidence): Measurements {
+  const { cluster, parts, journal, recorder, mask } = system;
   const { durationMs } = end;
-  const hostLookups = cluster.hostLookups?.() ?? [];
+  const { code = [], nativeFiles = [], hostLookups = [], ...facts } = measured;
   for (const { path, isRead } of hostLookups) if (isRead) noteInput(path);
-  const nativeFiles = [...(cluster.nativeFiles?.() ?? []), ...(cluster.inputDigests ?? [])];
   return {
     counts: countOutcomes(journal.history),
     durationMs,
     trace: cluster.trace,
-    code: cluster.codeCoverage?.() ?? [],
-    nodeFacts: cluster.nodeFacts?.(),
-    fileCalls: cluster.fileCalls,
+    code,
+    ...facts,
     awaitingNemeses: parts.nemeses.filter(({ awaitsRequests }) => awaitsRequests).map(({ name }) => name),
     ...(recorder && { outages: mask.messages(journal.outages.before(durationMs)) }),
     ...(nativeFiles.length > 0 && { nativeFiles, hostLookups }),
