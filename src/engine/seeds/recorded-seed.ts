@@ -2,14 +2,17 @@
  * Runs one seed with a run directory. A sampled seed on a real deployment gets the same longer recovery
  * periods as a simulated one (see `slow-recovery.ts`), but a second real run is no replay of the first.
  */
+import type { Catalog } from '../../catalog.ts';
 import { messageOf } from '../../core/errors.ts';
 import { withWholeRecovery } from '../../core/scenario.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
+import type { RunResult } from '../../core/verdict/run-result.ts';
 import { type RunOutcome, run as runScenario } from '../../run.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position } from '../context.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
 import { budgetedRun, withFittedTimeLimit } from './budgeted-seed.ts';
+import { nextStep, type RunFindings, type Step } from './next-step.ts';
 import { mayExtendRecovery, type SeedSpec, scenarioOf, unconfirmed, warnsOfOwnSchedule } from './seed.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
@@ -41,40 +44,57 @@ export async function runRecorded(
   const first = { ...request, longerRecoveries: longer, endsAtFailure: true, onExtend };
   const { seed, isCurable, isFinal, isDropped, failed, ...run } = await budgetedRun(first, timer, context);
   if (isDropped) return { result: seed, run, isDropped };
-  const warmUpMs =
-    mayExtendRecovery(spec) && seed.valid === false && failed && (await realWarmUpMs(failed, context));
-  if (warmUpMs) {
-    observer.note(`faultline: seed ${seed.seed} met a warm-up, so its invalid run counts as unknown`);
-    return { result: excusedByWarmUp(seed, failed!, warmUpMs), run };
-  }
-  // The checks of an interrupted run neither confirm nor rule out an anomaly that waiting may cure.
-  const undecided = isCurable && failed ? unconfirmed(failed, deciding) : provisional;
-  if (undecided && !isFinal && run.result.evidence?.interrupted) return { result: undecided, run };
-  // A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first.
-  const { recoveryS } = seed.scenario;
-  const hasLongFault = run.result.faults.some(
-    ({ atMs, untilMs }) => (untilMs ?? atMs) - atMs > 1000 * recoveryS,
-  );
-  if (
-    !isCurable ||
-    !hasLongFault ||
-    longest === undefined ||
-    recoveryS >= (await longRecoveryS(seed.scenario, catalog))
-  )
-    return { result: seed, run };
-
-  // The run could not continue, as after a drain, so only another one can wait longer.
-  const period = `a recovery period of ${longest.recoveryS} s`;
-  if (!signal.aborted) {
+  const taken: Step[] = [];
+  const state = { isSimulated: false, isRecoveryOpen: mayExtendRecovery(spec), taken };
+  const period = `a recovery period of ${longest?.recoveryS} s`;
+  let latest = { result: seed, run };
+  let findings: RunFindings = {
+    hasFailed: seed.valid === false,
+    isInterrupted: run.result.evidence?.interrupted === true,
+    isSuspect: isCurable === true || provisional !== undefined,
+    isDecided: isFinal === true,
+    mayPassLater:
+      isCurable === true && longest !== undefined && (await hasOutlastingFault(run.result, catalog)),
+  };
+  for (;;) {
+    const step = nextStep({ ...state, isStopped: signal.aborted }, findings);
+    taken.push(step);
+    if (step === 'stop') return latest;
+    if (step === 'control') {
+      const warmUpMs = await realWarmUpMs(failed!, context);
+      if (!warmUpMs) continue;
+      observer.note(`faultline: seed ${seed.seed} met a warm-up, so its invalid run counts as unknown`);
+      return { result: excusedByWarmUp(seed, failed!, warmUpMs), run };
+    }
+    if (step === 'give-up') {
+      if (run.result.evidence?.interrupted)
+        return { result: isCurable ? unconfirmed(failed!, deciding) : provisional!, run };
+      const message = `no run with ${period} confirmed this result: ${seed.reasons[0]}`;
+      return { result: { ...seed, ...reasoned([{ code: 'unconfirmed', message }]), anomalies: [] }, run };
+    }
+    // The run could not continue, as after a drain, so only another one can wait longer.
     observer.note(`faultline: seed ${seed.seed} runs again with ${period}, which may cure its anomaly`);
-    const second = { ...request, scenario: deciding };
-    const { seed: result, failed: _failed, ...again } = await recordedRun(second, context);
-    const isDecided = again.isFinal || !again.result.evidence?.interrupted;
-    if (result.valid === false && isDecided) return { result, run: again };
+    const {
+      seed: result,
+      failed: _failed,
+      ...again
+    } = await recordedRun({ ...request, scenario: deciding }, context);
+    latest = { result, run: again };
+    const isInterrupted = again.result.evidence?.interrupted === true;
+    findings = {
+      ...findings,
+      hasFailed: result.valid === false,
+      isInterrupted,
+      isDecided: again.isFinal === true,
+    };
   }
-  // The second run may have passed by chance, so the seed is not valid either.
-  const message = `no run with ${period} confirmed this result: ${seed.reasons[0]}`;
-  return { result: { ...seed, ...reasoned([{ code: 'unconfirmed', message }]), anomalies: [] }, run };
+}
+
+/** A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first. */
+async function hasOutlastingFault({ scenario, faults }: RunResult, catalog: Catalog): Promise<boolean> {
+  const { recoveryS } = scenario;
+  const hasLongFault = faults.some(({ atMs, untilMs }) => (untilMs ?? atMs) - atMs > 1000 * recoveryS);
+  return hasLongFault && recoveryS < (await longRecoveryS(scenario, catalog));
 }
 
 /** The control runs are not stored, so the failure remains the latest run. */

@@ -37,6 +37,7 @@ import { warningsOfSeed } from '../run-warnings.ts';
 import { burstGapOf } from '../search/burst-gap.ts';
 import type { Choice } from '../search/recipe.ts';
 import { sampleScenario } from '../search/sampler.ts';
+import { nextStep, type Step } from './next-step.ts';
 import type { SeedMonitor } from './seed-monitor.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
@@ -166,27 +167,48 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     () => provisional === undefined,
     (cutOff) => extending(scenario, { signal: AbortSignal.any([signal, cutOff]), observers }),
   );
-  // No command reproduces a run that the deadline has cut off, so its anomaly needs the whole run.
-  if (outcome.valid === false && outcome.evidence.interrupted && !signal.aborted && !isHung(outcome)) {
-    announce(unconfirmed(outcome, longest));
-    outcome = await extending(scenario);
-  }
-  const first = outcome;
-  // A run cannot go on after final operations that change the system, such as a drain, or after the checks
-  // that follow the load. What only those have found takes another run.
+  const taken: Step[] = [];
+  const state = { isSimulated: true, isRecoveryOpen: mayExtendRecovery(spec), taken };
   for (;;) {
-    if (provisional !== undefined && outcome.evidence.interrupted) return provisional;
     const [period] = periodsAfter(outcome.scenario);
     const isWhole = longer.length === 0 && outcome.shortRecoveryEndNs === undefined;
-    if (period === undefined || isWhole || !(await mayPassLater(outcome, catalog))) break;
-    onExtend(outcome);
-    if (signal.aborted) return provisional!;
-    outcome = await extending({ ...whole, ...period }, { observers });
-  }
-  if (outcome === first && !signal.aborted && (await hasDoubtfulAnomalies(first, catalog))) {
-    announce(seedResultOf(scenario, first, null));
-    const again = await run({ ...request, scenario: whole });
-    if (!again.evidence.interrupted && (await finalAnomaliesOf(again, catalog)).length > 0) outcome = again;
+    const step = nextStep(
+      { ...state, isStopped: signal.aborted },
+      {
+        hasFailed: outcome.valid === false,
+        isInterrupted: outcome.evidence.interrupted === true,
+        isSuspect: provisional !== undefined,
+        isDecided: isHung(outcome),
+        // A run cannot go on after final operations that change the system, such as a drain, or after the
+        // checks that follow the load. What only those have found takes another run.
+        mayPassLater: period !== undefined && !isWhole && (await mayPassLater(outcome, catalog)),
+        hasDoubtfulAnomalies: await hasDoubtfulAnomalies(outcome, catalog),
+      },
+    );
+    taken.push(step);
+    if (step === 'stop') break;
+    if (step === 'give-up') {
+      if (provisional === undefined || !outcome.evidence.interrupted) onExtend(outcome);
+      return provisional!;
+    }
+    if (step === 'repeat') {
+      announce(unconfirmed(outcome, longest));
+      outcome = await extending(scenario);
+    } else if (step === 'wait-longer') {
+      onExtend(outcome);
+      outcome = await extending({ ...whole, ...period }, { observers });
+    } else if (step === 'wait-whole') {
+      announce(seedResultOf(scenario, outcome, null));
+      const again = await run({ ...request, scenario: whole });
+      if (!again.evidence.interrupted && (await finalAnomaliesOf(again, catalog)).length > 0) outcome = again;
+    } else {
+      const failure = seedResultOf(outcome.scenario, outcome, null);
+      announce(failure);
+      const warmUpMs = await explainingWarmUpMs(outcome, (control) =>
+        run({ ...monitored, scenario: control }),
+      );
+      if (warmUpMs !== undefined) return { ...excusedByWarmUp(failure, outcome, warmUpMs), seed };
+    }
   }
   const last = { ...request, scenario: outcome.scenario };
   if (outcome.valid !== false) {
@@ -195,11 +217,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     const slow = outcome.slowestRecovery ?? excused;
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
   }
-  const failure = seedResultOf(outcome.scenario, outcome, null);
-  announce(failure);
-  const runControl = (control: Scenario): Promise<RunOutcome> => run({ ...monitored, scenario: control });
-  const warmUpMs = mayExtendRecovery(spec) ? await explainingWarmUpMs(outcome, runControl) : undefined;
-  if (warmUpMs !== undefined) return { ...excusedByWarmUp(failure, outcome, warmUpMs), seed };
+  if (!taken.includes('control')) announce(seedResultOf(outcome.scenario, outcome, null));
   const shorter = options.shortens ? await shorterRun(outcome, monitored) : undefined;
   const failed = shorter ?? outcome;
   // Breakpoints may have caused the failure, and only a run without them can show that.
