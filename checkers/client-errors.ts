@@ -243,10 +243,8 @@ function withUnawaitedWrites(result: CheckResult, history: History): CheckResult
     cause ??= history.messageAt(completion);
   });
   if (functions.size === 0) return result;
-  const warning =
-    `the loss of some operations (${[...functions].sort().join(', ')}) would go unnoticed: ` +
-    (cause ?? 'the client did not wait for their results');
-  return { ...result, warnings: [...(result.warnings ?? []), warning] };
+  const subject = [...functions].sort().join(', ');
+  return withWarnings(result, [warning('unawaited-operations', { subject, cause })]);
 }
 
 function toleranceText(errors: number, unexpected: number): string {

@@ -27,9 +27,11 @@ import {
   seemsHung,
   showsProgress,
   TRAITS,
+  warning,
   withExamined,
   withoutAbandoned,
   withSlowStart,
+  withWarnings,
 } from '../../src/index.ts';
 import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted, msOf, unhealed } from '../lib/wording.ts';
@@ -83,7 +85,10 @@ interface Limits {
   readonly createdBy: string | undefined;
 }
 
-type Finding = Pick<CheckResult, 'valid' | 'summary' | 'anomalies' | 'excuse' | 'warnings'>;
+type Finding = Pick<
+  CheckResult,
+  'valid' | 'summary' | 'anomalies' | 'excuse' | 'warnings' | 'warningDetails'
+>;
 
 function check(history: History, context: CheckContext, limits: Limits): CheckResult {
   const liveness = new Liveness(history, context.faults);
@@ -112,10 +117,7 @@ function withRateLimit(finding: Finding, history: History): Finding {
     `from ${seconds(limiting.firstNs)} on; ${RATE_LIMIT_ADVICE}`;
   if (finding.valid === 'unknown') return { ...finding, summary: `${finding.summary}; ${excess}` };
   if (limiting.lastsToEnd) return unknown(excess);
-  return {
-    ...finding,
-    warnings: [`the system's rate limit turned away some operations; ${RATE_LIMIT_ADVICE}`],
-  };
+  return withWarnings(finding, [warning('rate-limited', { advice: RATE_LIMIT_ADVICE })]);
 }
 
 function analyze(

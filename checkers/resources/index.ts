@@ -14,8 +14,11 @@ import {
   type Examined,
   type History,
   type ResourceShape,
+  type Warning,
   WEAKER_PROMISES,
   type WeakerPromise,
+  warning,
+  withWarnings,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -110,7 +113,7 @@ function check(
   const stats = { resources: byResource.size, records: 0, examinedRecords: 0, undecidedRecords: 0 };
   const accepted = new Set<WeakerPromise>();
   const remedies = new Set<WeakerPromise | undefined>();
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   /** The remedies of anomalies that no fault can have caused. */
   const faultFreeRemedies = new Set<WeakerPromise>();
   for (const [name, operations] of byResource) {
@@ -127,17 +130,14 @@ function check(
     stats.examinedRecords += result.examined;
     stats.undecidedRecords += result.undecided;
     const { lists } = operations;
-    if (result.examined === 0) warnings.push(`no record of ${name} was checked after its creation`);
+    const about = { subject: name };
+    if (result.examined === 0) warnings.push(warning('records-unchecked', about));
     else if (allowsLag(resource.accept) && lists.length > 0 && !lists.some(({ isFinal }) => isFinal))
-      warnings.push(`no final list of ${name} succeeded, so its lists may never catch up`);
+      warnings.push(warning('no-final-list', about));
     else if (lists.findLast(({ isFinal }) => isFinal)?.isComplete === false)
-      warnings.push(`the final list of ${name} was incomplete, so a record may be missing from it unnoticed`);
+      warnings.push(warning('final-list-incomplete', about));
     else if (seemsCut(operations))
-      warnings.push(
-        `the final list of ${name} lacks records, but no list had more than ` +
-          `${operations.longestList?.possibleLimit}, so the server may cut it there; ` +
-          'describe its pages, or raise "listLimit" if the server never cuts it',
-      );
+      warnings.push(warning('list-may-be-cut', { ...about, limit: operations.longestList?.possibleLimit }));
   }
   const scope = `${counted(stats.records, 'record')} of ${counted(stats.resources, 'resource')}`;
   const observer = allowsLag([...accepted]) ? 'read or list that must be up to date' : 'read or list';
@@ -160,22 +160,15 @@ function check(
   const summary = `${scope}: no anomaly${accepted.size > 0 ? ` under \`${acceptLine([...accepted])}\`` : ''}`;
   for (const { name, hasPartialUpdate, updatedFields } of shapes)
     if (hasPartialUpdate && updatedFields?.length === 1)
-      warnings.push(
-        `updates of ${name} change only one field, so they cannot undo each other; ` +
-          'add a second text field to the example',
-      );
+      warnings.push(warning('one-updated-field', { subject: name }));
     else if (hasPartialUpdate === false && updatedFields?.length > 0)
-      warnings.push(
-        `updates of ${name} send whole records, so the run does not test whether concurrent updates of ` +
-          'different fields undo each other; if the server accepts part of a record, send {changes}',
-      );
-  const isLimited = examined.count > 0 && warnings.length > 0;
+      warnings.push(warning('whole-record-updates', { subject: name }));
   const singleRunWarning = examined.count > 0 && untestedWarning(history, shapes);
-  return validResult({
+  const result = validResult({
     checker: NAME,
     summary,
     stats: singleRunWarning ? { ...stats, singleRunWarning } : stats,
     examined,
-    ...(isLimited && { warnings }),
   });
+  return withWarnings(result, examined.count > 0 ? warnings : []);
 }

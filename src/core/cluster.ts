@@ -441,7 +441,7 @@ export interface Recovery {
   afterHeal(isLast: boolean): Eventual<Effect['evidence']>;
 }
 
-/** The members with which earlier releases returned a cluster's evidence. Add new evidence to `ClusterEvidence`. */
+/** How earlier releases returned a cluster's evidence. Add new evidence to `ClusterEvidence`. */
 interface SeparateEvidence {
   /** @deprecated Use `evidence`. */
   lastWords?(): readonly string[];

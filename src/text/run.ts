@@ -124,7 +124,7 @@ export function mark(valid: Verdict, paint: Painter): string {
   return paint.verdict(MARKS[String(valid) as keyof typeof MARKS], valid);
 }
 
-/** How much of its first witness a check shows: its steps and its requests, only one of the two, or neither. */
+/** What a check shows of its first witness: its steps and its requests, one of the two, or neither. */
 type WitnessDetail = 'full' | 'one' | 'none';
 
 /** The first witness step by step, and the messages of a few more. A consequence needs no steps. */

@@ -6,7 +6,7 @@
 import type { AssertionSummary } from '../assertion.ts';
 import type { Crash } from '../crash.ts';
 import type { Key, OpExchange, ProcessId } from '../history/op.ts';
-import type { Warning } from '../warnings/warning.ts';
+import type { Warning } from '../warnings/row.ts';
 import type { AnomalyTraits } from './anomaly-traits.ts';
 
 /** Valid, invalid, or unknown if the evidence does not decide. */

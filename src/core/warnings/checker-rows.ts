@@ -23,6 +23,44 @@ export const CHECKER_WARNINGS = {
       `with no fault active, operations that overlapped the first success (${subject}) ended with errors, ` +
       `which do not count because the system may have been warming up: ${errors}`,
   },
+  'unawaited-operations': {
+    text: ({ subject, cause }: About & { cause: string | undefined }) =>
+      `the loss of some operations (${subject}) would go unnoticed: ${cause ?? 'the client did not wait for their results'}`,
+  },
+  'rate-limited': {
+    text: ({ advice }: { advice: string }) =>
+      `the system's rate limit turned away some operations; ${advice}`,
+  },
+  'records-unchecked': {
+    text: ({ subject }: About) => `no record of ${subject} was checked after its creation`,
+  },
+  'no-final-list': {
+    text: ({ subject }: About) => `no final list of ${subject} succeeded, so its lists may never catch up`,
+  },
+  'final-list-incomplete': {
+    text: ({ subject }: About) =>
+      `the final list of ${subject} was incomplete, so a record may be missing from it unnoticed`,
+  },
+  'list-may-be-cut': {
+    text: ({ subject, limit }: About & { limit: number | undefined }) =>
+      `the final list of ${subject} lacks records, but no list had more than ${limit}, so the server may cut ` +
+      'it there; describe its pages, or raise "listLimit" if the server never cuts it',
+  },
+  'one-updated-field': {
+    text: ({ subject }: About) =>
+      `updates of ${subject} change only one field, so they cannot undo each other; ` +
+      'add a second text field to the example',
+  },
+  'whole-record-updates': {
+    text: ({ subject }: About) =>
+      `updates of ${subject} send whole records, so the run does not test whether concurrent updates of ` +
+      'different fields undo each other; if the server accepts part of a record, send {changes}',
+  },
+  'only-reads': { text: () => 'the history has only reads, so it cannot show a lost or stale write' },
+  'stricter-check-undecided': {
+    text: ({ subject, promise }: About & { promise: string }) =>
+      `a short search could not decide whether ${promise}; ${subject} searches for longer`,
+  },
   'excused-operations': {
     text: ({ reason, advice }: About & { reason: string; advice: string }) => `${reason}; ${advice}`,
   },

@@ -28,6 +28,11 @@ export const SEARCH_WARNINGS = {
         ? `${subject} is fixed, so its acknowledgement no longer applies; remove it from "acknowledged"`
         : `the acknowledgement of ${subject} lapsed when it was called fixed; change its reason to renew it`,
   },
+  'legacy-signature': {
+    text: ({ subject, exact }: About & { exact: string }) =>
+      `the acknowledged signature ${subject} is of an earlier release, and can hide another crash; check that ` +
+      `the crash that it now accepts is the one you meant, and replace it with ${exact}`,
+  },
   'case-stopped-early': {
     text: ({ subject, seeds }: About & { seeds: number }) =>
       `${subject} stopped early, after ${seeds} seeds with known failures`,

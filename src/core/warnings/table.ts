@@ -8,6 +8,11 @@ import { RUN_WARNINGS } from './run-rows.ts';
 import { SCHEDULE_WARNINGS } from './schedule-rows.ts';
 import { SEARCH_WARNINGS } from './search-rows.ts';
 
-export const WARNINGS = { ...RUN_WARNINGS, ...CHECKER_WARNINGS, ...SCHEDULE_WARNINGS, ...SEARCH_WARNINGS };
+export const WARNINGS = {
+  ...RUN_WARNINGS,
+  ...CHECKER_WARNINGS,
+  ...SCHEDULE_WARNINGS,
+  ...SEARCH_WARNINGS,
+} as const;
 
 export type WarningCode = keyof typeof WARNINGS;

@@ -1,16 +1,8 @@
 /** Warnings as data, and the two fields in which results hold them. */
-import type { WarningRow, WarningRows } from './row.ts';
+import type { Warning, WarningRow, WarningRows } from './row.ts';
 import { WARNINGS, type WarningCode } from './table.ts';
 
-/** Programs use the code, the subject and the data. The message is for people, and may change. */
-export interface Warning {
-  /** A stored warning may have a code of a later release. */
-  readonly code: string;
-  /** Empty if the warning is about the whole run. */
-  readonly subject: string;
-  readonly data: Readonly<Record<string, unknown>>;
-  readonly message: string;
-}
+export type { Warning };
 
 /** A result with warnings. */
 export interface Warned {

@@ -1,5 +1,7 @@
 /** One reading of a file with its verdict, and the ways to qualify that verdict. */
+
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type Warning, warningFields, warningsIn } from '../../core/warnings/warning.ts';
 import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
@@ -89,9 +91,9 @@ export function withoutNotes(context: Context): Context {
   return { ...context, observer: { ...context.observer, note() {} } };
 }
 
-export function withWarnings(found: CheckVerdict, warnings: readonly string[]): CheckVerdict {
+export function withWarnings(found: CheckVerdict, warnings: readonly Warning[]): CheckVerdict {
   if (warnings.length === 0) return found;
   const first = found.results[0]!;
-  const results = found.results.with(0, { ...first, warnings: [...(first.warnings ?? []), ...warnings] });
+  const results = found.results.with(0, { ...first, ...warningFields([...warningsIn(first), ...warnings]) });
   return { ...found, results };
 }

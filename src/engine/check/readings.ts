@@ -2,10 +2,12 @@
  * Checks a file under each plausible reading: of its order, its outcomes, its keys, its model, its
  * level and its initial state. A verdict stands only if all readings give it.
  */
+
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../core/record.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { warning } from '../../core/warnings/warning.ts';
 import { isRead } from '../../formats/vocabulary.ts';
 import { excerpt } from '../../store/line-error.ts';
 import type { Context } from '../context.ts';
@@ -185,10 +187,7 @@ async function checkedHistory(candidate: Candidate, context: Context): Promise<C
   if (subject.run !== undefined) return reading;
   if (found.valid === 'unknown') return withLessEvidence(reading, request, withoutNotes(context));
   const isUnwritten = found.results[0]?.checker === 'linearizable' && clientFs(subject.history).every(isRead);
-  if (found.valid && isUnwritten)
-    reading.found = withWarnings(found, [
-      'the history has only reads, so it cannot show a lost or stale write',
-    ]);
+  if (found.valid && isUnwritten) reading.found = withWarnings(found, [warning('only-reads')]);
   if (found.valid) return confirmed(reading, request, withoutNotes(context));
   // An option that the adaptation has applied to the history has still been decided by the user.
   const decided = await withoutDoubts(

@@ -1,4 +1,5 @@
 /** Runs the stricter checks that may contradict a valid verdict. */
+import { type Warning, warning } from '../../core/warnings/warning.ts';
 import type { Context } from '../context.ts';
 import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
@@ -25,13 +26,13 @@ export async function confirmed(
       ),
     };
   const { choices = [] } = found;
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   for (const stricter of stricterChoices(subject, request, choices)) {
     const restated = await adapted(subject, stricter.request, context.catalog);
     const other = await check(restated.subject, restated.request, context, STRICTER_STEPS_MAX);
     if (!stricter.isSameLevel && other.results.some(({ stats }) => Number(stats?.unknownKeys) > 0))
       warnings.push(
-        `a short search could not decide whether ${stricter.promise}; ${stricter.choice} searches for longer`,
+        warning('stricter-check-undecided', { subject: stricter.choice, promise: stricter.promise }),
       );
     if (other.valid !== false) continue;
     if (stricter.isSameLevel) {

@@ -90,7 +90,7 @@ export async function runRecorded(
   }
 }
 
-/** A second real run may pass by chance, so only a fault that outlasted the period casts doubt on the first. */
+/** A second real run may pass by chance, so only a fault that outlasted the period justifies one. */
 async function hasOutlastingFault({ scenario, faults }: RunResult, catalog: Catalog): Promise<boolean> {
   const { recoveryS } = scenario;
   const hasLongFault = faults.some(({ atMs, untilMs }) => (untilMs ?? atMs) - atMs > 1000 * recoveryS);

@@ -335,6 +335,9 @@ function warningsOf(
 ): Warning[] {
   return [
     ...warningsIn(head),
+    ...(head.acknowledged ?? []).flatMap(({ legacy, failure: exact }) =>
+      legacy === undefined ? [] : warning('legacy-signature', { subject: legacy, exact }),
+    ),
     ...tracked
       .filter(({ lapsedReason }) => lapsedReason !== undefined)
       .map(({ signature: subject, fixedIn }) =>
