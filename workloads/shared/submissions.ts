@@ -23,6 +23,8 @@ import {
 const RETRY_RATIO = 0.2;
 /** The share of those that go to an unacknowledged job, if there is one. */
 const UNACKNOWLEDGED_RATIO = 0.5;
+/** A retry also hides that a failed attempt has taken effect, so only this share of the failures gets one. */
+const RETRIED_FAILURE_RATIO = 0.2;
 /** Only this many of the latest jobs are retried, because a system may forget old ids. */
 const RETRIED_MAX = 20;
 const ATTEMPTS_PER_REPEATED_ID = 4;
@@ -33,7 +35,7 @@ interface State {
   readonly jobCount: number;
   /** The attempts of all repeated ids so far. */
   readonly repeatCount: number;
-  /** The jobs that have no acknowledged attempt, and none in flight. */
+  /** The jobs that may be retried. They have no acknowledged attempt, and none in flight. */
   readonly unacknowledged: readonly number[];
 }
 
@@ -65,9 +67,10 @@ function withRetries(state: State): Generator {
       const [id, next] = nextSubmission(state, context.random);
       return nextOpThen({ f: 'submit', value: id }, context, withRetries(next));
     },
-    update(_: Context, { op: { type, f, value } }: GeneratorEvent): Generator {
-      const hasFailed = f === 'submit' && (type === 'fail' || type === 'info');
-      if (!hasFailed || typeof value !== 'number' || !isJob(value)) return generator;
+    update({ random }: Context, { op: { type, f, value } }: GeneratorEvent): Generator {
+      if (f !== 'submit' || typeof value !== 'number' || !isJob(value)) return generator;
+      const mayRetry = type === 'info' || (type === 'fail' && random.chance(RETRIED_FAILURE_RATIO));
+      if (!mayRetry) return generator;
       return withRetries({ ...state, unacknowledged: [...state.unacknowledged, value] });
     },
   };
