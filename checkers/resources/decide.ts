@@ -77,9 +77,9 @@ function searchOrder(accesses: readonly Access[], rules: Rules, writeBacks: Writ
   for (const [i, access] of accesses.entries()) {
     const { kind, fields, ifMatch } = access;
     const due = (kind === 'update' && access.end === NEVER && firstSighting(access, accesses)) || access;
-    const add = (f: string, output: string | null): void => {
+    const add = (f: string, output: string | null, until: Access = due): void => {
       const cls = semantics.classOf({ f, value: codes.encode(fields), output, outcome: 'ok' })!;
-      calls.push({ call: mayLag(access) ? -1 : access.op, ret: due.end, cls, due });
+      calls.push({ call: mayLag(access) ? -1 : access.op, ret: until.end, cls, due: until });
     };
     if (kind !== 'update' || ifMatch !== undefined || writeBacks === 'none')
       add(isObservation(access) ? 'observe' : kind, codes.encode(ifMatch?.fields));
@@ -87,6 +87,9 @@ function searchOrder(accesses: readonly Access[], rules: Rules, writeBacks: Writ
       add('load', String.fromCharCode(i));
       add('store', String.fromCharCode(i));
     } else add(writeBacks === 'loose' ? 'store-any' : 'update', null);
+    // Two adjacent copies of an update have the effect of one, so the second copy need not be optional.
+    // If nothing shows an indeterminate update, its second copy explains nothing either.
+    if (kind === 'update' && access.mayRepeat && due.end !== NEVER) add('update', null, access);
   }
   renumber(calls);
   const problem = problemOf(semantics, calls);

@@ -26,6 +26,8 @@ export interface Access {
   readonly fields: ReadFields | null;
   readonly isFinal: boolean;
   readonly ifMatch?: UpdateValue['ifMatch'];
+  /** The update may have taken effect twice before its end. */
+  readonly mayRepeat?: boolean;
 }
 
 /** An operation on one record. Only its completion can name the id. */
@@ -129,7 +131,8 @@ export function operationsByResource(history: History): Map<string, Operations> 
       outcome === 'ok' || (doubt === 'ambiguous-rejection' && isFields(response?.ifMatch?.fields));
     const ifMatch = hasCondition && f === 'update' ? response!.ifMatch : undefined;
     const fields = f === 'delete' ? null : ((f === 'read' ? response : request)?.fields ?? null);
-    const access: KeyedAccess = { kind: f, op, end, fields, isFinal, ifMatch, key, id };
+    const mayRepeat = f === 'update' && ifMatch === undefined && response?.mayRepeat === true;
+    const access: KeyedAccess = { kind: f, op, end, fields, isFinal, ifMatch, mayRepeat, key, id };
     if (error === 'key-does-not-exist' && f !== 'create')
       operations.accesses.push({ ...access, kind: f === 'read' ? 'read' : 'miss', fields: null });
     // Even if a first copy of the request took effect, the record was absent when the last copy arrived.

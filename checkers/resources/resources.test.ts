@@ -55,6 +55,25 @@ describe('a rejection that a repeat of the request can explain', () => {
   });
 });
 
+describe('an update that a proxy may repeat', () => {
+  /** Title 2 is read, overwritten and read again from 20 ms to 45 ms. */
+  const verdict = (mayRepeat, toMs) => {
+    const specs = scripted([
+      create(),
+      update({ title: 2 }),
+      read(note(2, 1)),
+      update({ title: 3 }),
+      read(note(2, 1)),
+    ]);
+    specs[1] = { ...specs[1], toMs, output: { ...specs[1].output, mayRepeat } };
+    return resources().check(historyOf(specs), contextOf()).valid;
+  };
+
+  it('can take effect twice, but only before its response', () => {
+    expect([verdict(true, 50), verdict(undefined, 50), verdict(true, 28)]).toEqual([true, false, false]);
+  });
+});
+
 describe('anomalies', () => {
   it.each(EXAMPLES.map(([name, type, script, remedy]) => ({ name, type, script, remedy })))(
     '$type: $name',

@@ -67,6 +67,8 @@ export interface UpdateValue extends RecordValue {
   readonly fields: WrittenFields;
   /** The client sends the version that the latest read of the record returned. */
   readonly isConditional?: true;
+  /** In a completion: a proxy may have repeated the request, so it may have taken effect twice. */
+  readonly mayRepeat?: true;
   /** In the completion of a conditional update: the version that was sent, and what that read returned. */
   readonly ifMatch?: { readonly version: string; readonly fields: ReadFields };
 }

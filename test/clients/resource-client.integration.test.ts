@@ -135,6 +135,16 @@ it('the name of an id may have a dot', async () => {
   expect((await create(1)).value.id).toBe('9');
 });
 
+it.each([
+  [{ request: 'PUT /notes/{id}' }, true],
+  [{ request: 'PUT /notes/{id}', proxyMayRepeat: false }, undefined],
+  [{ request: 'PATCH /notes/{id}' }, undefined],
+])('whether the update %j may take effect twice is %s', async (step, expected) => {
+  const { create, run } = await start({ update: { ...step, json: '{record}' } });
+  await create(1);
+  expect((await run('update', 1, { fields: marked(2) })).value.mayRepeat).toBe(expected);
+});
+
 it('a 4xx after an earlier step has written is indeterminate', async () => {
   const { create, reply } = await start({ create: [NOTES.create, 'POST /publish'] });
   reply([201, { id: 1 }], [400]);

@@ -110,6 +110,11 @@ export function isValidByBruteForce(
         if (row && value.ifMatch && table.owners[id] === 1 && !has(row, value.ifMatch.fields)) return [];
         return [row ? put(table, id, { ...row, ...value.fields }) : table];
       });
+    if (f === 'update' && value.mayRepeat)
+      add((table) => [
+        table,
+        ...(table.rows[id] ? [put(table, id, { ...table.rows[id], ...value.fields })] : []),
+      ]);
     const attempts = ops.filter((each) => each.f === 'create' && each.key === op.key && each.type !== 'fail');
     if (op !== attempts[0]) continue;
     steps.push({

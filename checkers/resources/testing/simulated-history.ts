@@ -211,7 +211,12 @@ export function simulatedHistory(simulation: Simulation): History {
     else if (typeof result === 'string') history.append({ ...op, type: 'fail', error: result });
     else {
       // The copy has the memory layout of a value that was read from a file.
-      history.append({ ...op, type: 'ok', value: JSON.parse(JSON.stringify({ ...value, ...result })) });
+      const mayRepeat = (simulation.hasProxy && f === 'update' && !request.ifMatch) || undefined;
+      history.append({
+        ...op,
+        type: 'ok',
+        value: JSON.parse(JSON.stringify({ ...value, ...result, mayRepeat })),
+      });
       load.acknowledge(request);
     }
     if (event === 'invoke') inFlight.set(client, request);

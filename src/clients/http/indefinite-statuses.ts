@@ -11,6 +11,7 @@ import type { Attempt } from '../link.ts';
 import type { Ending } from '../operation.ts';
 import type { Step } from '../protocol.ts';
 import { TOO_MANY_REQUESTS } from '../rate-limit.ts';
+import { placeholdersIn } from '../template.ts';
 import { requestLine } from './message.ts';
 
 /** The statuses that the effect of a request's own first copy can cause in any application. */
@@ -26,6 +27,12 @@ const UNPOLLED: Completion = {
 
 export function isIdempotentWrite(step: Step): boolean {
   return ['PUT', 'DELETE'].includes(requestLine(step).method);
+}
+
+/** Whether both copies of a repeated write can succeed. A version stops the second. */
+export function mayActTwice(step: Step): boolean {
+  const hasVersion = placeholdersIn(step).some(({ name }) => name === 'version');
+  return (step.proxyMayRepeat ?? isIdempotentWrite(step)) && !hasVersion;
 }
 
 export function withProvenOutcome<Given extends Attempt>(attempt: Given): Given {

@@ -4,7 +4,7 @@
  */
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { CreateValue, ListedRecord, ListValue, ReadFields, UpdateValue } from '../../core/resources.ts';
-import { withProvenOutcome } from '../http/indefinite-statuses.ts';
+import { mayActTwice, withProvenOutcome } from '../http/indefinite-statuses.ts';
 import type { Attempt, Link } from '../link.ts';
 import { sleep } from '../timers.ts';
 import type { ResourceOperation } from './descriptions.ts';
@@ -142,8 +142,10 @@ export class ResourceClient {
     const id = String(record.id);
     this.#records.addMarks(record, fields);
     // A server that requires a version has only the conditional update.
-    if (!isConditional && this.#resource.description.update)
-      return withValue(await send('update', given), { id });
+    if (!isConditional && this.#resource.description.update) {
+      const mayRepeat = this.#resource.steps('update').some(mayActTwice);
+      return withValue(await send('update', given), { id, ...(mayRepeat && { mayRepeat }) });
+    }
     const { lastRead } = record;
     if (lastRead === undefined) return notSent('the client knows no version of the record');
     const attempt = await send('conditionalUpdate', { ...given, version: lastRead.version });
