@@ -38,7 +38,7 @@ describe.each([
   it.each(filesIn('findings'))('%s is found, and replays', async (file) => {
     const pattern = /^# Reported as: (.+)$/m.exec(user.read(file))?.[1];
     expect(pattern, 'the line "# Reported as:"').toBeDefined();
-    const { exitCode, stdout, stderr } = await user.run(`test --config ${file} --no-report`);
+    const { exitCode, stdout, stderr } = await user.run(`test --config ${file} --no-report --verbose`);
     expect(exitCode, stdout + stderr).toBe(1);
     expect(stdout).toMatch(new RegExp(pattern!));
     expect(stdout).toContain('same trace hash');

@@ -22,7 +22,7 @@ const read = (path: string): string => readFileSync(pathOf(path), 'utf8');
 const filesIn = (directory: string) => readdirSync(pathOf(directory)).map((name) => `${directory}/${name}`);
 
 function soak(file: string, seeds: number) {
-  return runInCheckout(`soak --config examples/servers/${file} --seeds ${seeds} -j 1 --no-report`);
+  return runInCheckout(`soak --config examples/servers/${file} --seeds ${seeds} -j 1 --no-report --verbose`);
 }
 
 describe.each(Object.entries(PROGRAMS))('%s', { timeout: TIMEOUT_MS }, (server, program) => {

@@ -153,9 +153,9 @@ function witnessLines(
     if (i > 0 || detail === 'none') return head;
     const [steps, requests] = [stepLines(anomaly), exchangeLines(anomaly)];
     if (detail === 'full') return [...head, ...steps, ...requests, ...servedLines(anomaly)];
-    // Which node served which operation matters only if there were several.
-    const served = servedLines(anomaly);
-    return [...head, ...(steps.length > 0 ? steps : requests), ...(served.length > 1 ? served : [])];
+    const [witness, served] = [steps.length > 0 ? steps : requests, servedLines(anomaly)];
+    // The operations of one node add nothing to a witness that lists them already.
+    return [...head, ...witness, ...(served.length > 1 || witness.length === 0 ? served : [])];
   });
   const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
   // A lower bound stands for anomalies that its one witness already covers.

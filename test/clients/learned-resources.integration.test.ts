@@ -23,10 +23,27 @@ function notesUser(): InProcessUser {
 
 const latestResult = (user: InProcessUser) => JSON.parse(user.read('runs/latest/result.json'));
 
+it('a failure takes at most 25 lines, and the report and --verbose have the rest', async () => {
+  const user = notesUser();
+  const { exitCode, stdout, stderr } = await user.run(`test target.yaml ${OPTIONS} --seed 1`);
+  expect(exitCode, stderr).toBe(1);
+  expect(stdout).toMatch(/^INVALID .*\n {2}✗ resources: .*\n +lost-update: .*\n +1\. /);
+  expect(stdout).toMatch(/\nnext +npx --no-install faultline explain latest\n/);
+  // Progress lines depend on the speed of the machine.
+  const notes = stderr.split('\n').filter((line) => !line.startsWith('sim '));
+  expect(notes.length + stdout.trimEnd().split('\n').length).toBeLessThanOrEqual(25);
+  expect(user.read('runs/latest/report.html')).toContain('request: POST /notes');
+  expect((await user.run('replay latest --verbose')).stdout).toMatch(
+    /PATCH \/notes.*✓ stats.*\noperations /s,
+  );
+});
+
 describe('learned resources', () => {
   it('are learned once for a soak, and its stored failure repeats with them', async () => {
     const user = notesUser();
-    const soak = await user.run(`soak target.yaml ${OPTIONS} --nemesis none --first-seed 1 --seeds 20`);
+    const soak = await user.run(
+      `soak target.yaml ${OPTIONS} --nemesis none --first-seed 1 --seeds 20 --verbose`,
+    );
     expect(soak.exitCode, soak.stderr).toBe(1);
     expect(soak.stderr.split(HEADING)).toHaveLength(2);
     const yaml = user.read('runs/latest/resources.yaml');

@@ -80,7 +80,7 @@ describe.runIf(available)(titled('on a kernel without the security table', reaso
 
   test('a soak runs all of its seeds, and names the recipes that it leaves out', async () => {
     const { user, stdout, stderr } = await runWithoutTable(
-      'soak ./target.mjs --seeds 2 -t 3 --recovery 1 --keep-going',
+      'soak ./target.mjs --seeds 2 -t 3 --recovery 1 --keep-going --verbose',
     );
     expect(stderr.match(/the soak continues without some faults/g), stdout + stderr).toHaveLength(1);
     expect(stdout).toMatch(/left out on this deployment: .*failed-steps.*\(no net.steps\)/);
