@@ -94,6 +94,8 @@ interface State {
   readonly healed: readonly Trial[];
   /** How often the run has armed each trial, and more for a long delay that has taken effect. */
   readonly counts: ReadonlyMap<string, number>;
+  /** By pattern: by how many the faults that missed its steps outnumber those that hit. */
+  readonly misses: ReadonlyMap<string | undefined, number>;
 }
 
 /** The transient steps share one count, or each new one would be the least tried. */
@@ -216,10 +218,12 @@ function allowedTrials(options: NemesisOptions, context: Context, { round, round
   return allowed.length > 0 ? allowed : open;
 }
 
-function leastTried(trials: readonly Trial[], { counts }: State, random: Random): Trial {
+function leastTried(trials: readonly Trial[], { counts, misses }: State, random: Random): Trial {
   const scored = trials.map((trial) => ({
     trial,
-    score: ((counts.get(keyOf(trial)) ?? 0) + random.unit()) / weightOf(trial),
+    score:
+      ((counts.get(keyOf(trial)) ?? 0) + (misses.get(trial.step.pattern) ?? 0) + random.unit()) /
+      weightOf(trial),
   }));
   return scored.reduce((best, each) => (each.score < best.score ? each : best)).trial;
 }
@@ -267,12 +271,25 @@ function poolFault({ step }: Trial, random: Random): Invocation {
  * A long delay keeps requests from the later steps, whose faults then wait in vain. Each delay that has taken
  * effect therefore goes behind all trials that have not.
  */
-function afterLongDelays(state: State, heal: Effect | undefined): State {
-  const effects = (heal?.evidence.byFault ?? []) as readonly Effect[];
+function afterLongDelays(state: State, effects: readonly Effect[]): State {
   const counts = new Map(state.counts);
   for (const [i, trial] of state.healed.entries())
     if ((effects[i]?.count ?? 0) > 0) counts.set(keyOf(trial), counts.get(keyOf(trial))! + weightOf(trial));
-  return { ...state, healed: [], counts };
+  return { ...state, counts };
+}
+
+/**
+ * Numbered names seem to recur if each restart resets their counter, but faults mostly miss them. A miss
+ * therefore counts against all steps of the same pattern, and the pattern itself gets the faults instead.
+ */
+function afterMisses(state: State, effects: readonly Effect[]): State {
+  const misses = new Map(state.misses);
+  for (const [i, { step }] of state.healed.entries()) {
+    const change = (effects[i]?.count ?? 0) > 0 ? -1 : 1;
+    if (step.pattern !== undefined)
+      misses.set(step.pattern, Math.max(0, (misses.get(step.pattern) ?? 0) + change));
+  }
+  return { ...state, misses };
 }
 
 function rounds(options: NemesisOptions, state: State): Generator {
@@ -298,8 +315,11 @@ function rounds(options: NemesisOptions, state: State): Generator {
     },
     update(_, { op }) {
       const isHealed = op.process === 'nemesis' && op.f === END.f && op.type !== 'invoke';
-      if (!isHealed || options.intervalMs <= SHORT_INTERVAL_MS_MAX) return generator;
-      return rounds(options, afterLongDelays(state, (op.value as { effect?: Effect } | null)?.effect));
+      if (!isHealed) return generator;
+      const heal = (op.value as { effect?: Effect } | null)?.effect;
+      const effects = (heal?.evidence.byFault ?? []) as readonly Effect[];
+      const counted = options.intervalMs > SHORT_INTERVAL_MS_MAX ? afterLongDelays(state, effects) : state;
+      return rounds(options, { ...afterMisses(counted, effects), healed: [] });
     },
   };
   return generator;
@@ -361,7 +381,7 @@ const step: Nemesis = {
       ? 'only a reply can be cut, not a request'
       : undefined,
   generator: (options) =>
-    rounds(options, { dueNs: 0, roundIndex: 0, round: [], healed: [], counts: new Map() }),
+    rounds(options, { dueNs: 0, roundIndex: 0, round: [], healed: [], counts: new Map(), misses: new Map() }),
   finalGenerator: () => END,
   invoke({ f, value }, { faults }) {
     if (f === END.f) return faults.steps!.heal();

@@ -102,3 +102,30 @@ it('still hits the one savepoint that a stored fault names', () => {
   const writes = postgres('SAVEPOINT trx11', 'SAVEPOINT trx12');
   expect(aim('SAVEPOINT trx12', writes)).toMatchObject({ hits: [-1], steps: [{ name: 'SAVEPOINT ?' }] });
 });
+
+it.each([
+  [0, 0, 0.25],
+  [1, 0.8, 1],
+])(
+  'if faults affect %i messages of single steps of a pattern, gives those %d to %d of all',
+  (count, min, max) => {
+    const own = { node: 'api', isFromClient: false, hasEffect: true };
+    const pattern = 'EXECUTE {name}';
+    const single = Array.from({ length: 50 }, (_, i) => ({ ...own, name: `EXECUTE s${i}`, pattern }));
+    const cluster = { nodes: [{ id: 'api' }], steps: [...single, { ...own, name: pattern }] };
+    const random = new SimWorld({ seed: 1, nodes: [] }).noise('nemesis');
+    let generator = nemesis.generator({ intervalMs: 500, targets: [] });
+    const aims = [];
+    for (let i = 0; i < 300; i++) {
+      const context = { cluster, random, timeNs: i * 10e9, someFree: () => -1 };
+      const [{ f, value }, next] = nextOp(generator, context);
+      if (f !== 'stop-steps') aims.push(value.step);
+      const byFault = aims.slice(-14).map((step) => ({ count: step === pattern ? 1 : count }));
+      const op = { f, process: 'nemesis', type: 'info', value: { effect: { evidence: { byFault } } } };
+      generator = next.update(context, { op });
+    }
+    const ratio = aims.filter((step) => step !== pattern).length / aims.length;
+    expect(ratio).toBeGreaterThanOrEqual(min);
+    expect(ratio).toBeLessThanOrEqual(max);
+  },
+);

@@ -23,6 +23,8 @@ export interface ProtocolStep {
   readonly isHandshake?: boolean;
   /** Set while the run has not seen the step recur, as for a request with a generated name. */
   readonly isTransient?: true;
+  /** The name of a listed pattern that stands for this step and many similar ones. */
+  readonly pattern?: string;
   /** The other names that release 0.3.0 gave these requests. They can contain values, so never show them. */
   readonly formerNames?: ReadonlySet<string>;
 }

@@ -26,7 +26,7 @@ it.each([
 
 it('keeps many similar steps apart if they recur', () => {
   const names = Array.from({ length: 30 }, (_, i) => `GET /${wordOf(i)}`);
-  expect(listed(10, () => names)).toEqual(names);
+  expect(listed(10, () => names)).toEqual([...names, 'GET /{name}']);
 });
 
 it('keeps a step that recurs beside the pattern that it fits, however rare it is', () => {

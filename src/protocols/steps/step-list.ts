@@ -5,7 +5,7 @@
  *   POST /users/ann-lee/orders   COMMIT   POST /users/bo-chen/orders   COMMIT   …
  *
  * A fault that waits for the request of ann-lee waits in vain, so that step is *transient*, and `COMMIT` is
- * not. Because new names keep differing in the same word, the list also gets the *pattern*
+ * not. Because many names differ in the same word, the list also gets the *pattern*
  * `POST /users/{name}/orders`, and shows that in place of those of its steps that are transient.
  *
  * Time is counted in requests, so the list does not depend on a clock or on the rate.
@@ -19,12 +19,12 @@ const STEPS_MAX = 200;
 const LIFE = { requestsMin: 200, ratioOfRun: 1 / 4 } as const;
 /** It stops recurring once it has been absent for this multiple of its life. */
 const ABSENCE_FACTOR = 2;
-/** A few tables or paths differ in one word too, but then no further ones follow. */
+/** A few tables or paths differ in one word too, and need no pattern. */
 const PATTERN_NAMES_MIN = 8;
 
 interface Entry {
   step: ProtocolStep;
-  /** The numbers of its first and its latest request. For a pattern, only new names count. */
+  /** The numbers of its first and its latest request. */
   readonly first: number;
   latest: number;
 }
@@ -46,8 +46,10 @@ export class StepList {
   get steps(): readonly ProtocolStep[] {
     const patterns = this.#patterns.filter((each) => this.#isShown(each));
     const steps = [...this.#names.values()].flatMap((entry): ProtocolStep | [] => {
-      if (this.#recurs(entry)) return entry.step;
-      return patterns.includes(entry.pattern!) ? [] : { ...entry.step, isTransient: true };
+      const { step, pattern } = entry;
+      if (pattern !== undefined && patterns.includes(pattern))
+        return this.#recurs(entry) ? { ...step, pattern: pattern.step.name } : [];
+      return this.#recurs(entry) ? step : { ...step, isTransient: true };
     });
     return [...steps, ...patterns.map(({ step }) => step)];
   }
@@ -65,6 +67,7 @@ export class StepList {
     const entry = this.#names.get(key) ?? this.#addName(key, step);
     if (entry === undefined) return;
     entry.latest = this.#requestCount;
+    if (entry.pattern !== undefined) entry.pattern.latest = this.#requestCount;
     if (formerName === undefined) return;
     const { formerNames = new Set<string>() } = entry.step;
     if (formerNames.size < STEPS_MAX && !formerNames.has(formerName))

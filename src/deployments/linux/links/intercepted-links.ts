@@ -131,7 +131,7 @@ export class InterceptedLinks {
   #seenSteps(): ProtocolStep[] {
     const steps = new Map<string, ProtocolStep>();
     for (const step of [...this.#seen.values()].flat()) {
-      const key = JSON.stringify({ ...step, isTransient: undefined });
+      const key = JSON.stringify({ ...step, isTransient: undefined, pattern: undefined });
       if (!steps.has(key) || !step.isTransient) steps.set(key, step);
     }
     return [...steps.values()];
