@@ -13,14 +13,12 @@ const SAMPLES = CODES.flatMap((code, i) =>
   ['1', '2'].map((subject) => ({ code, subject, data: { i }, message: `Zq${i}x${subject}z` })),
 );
 const FIELDS = { warnings: SAMPLES.map(({ message }) => message), warningDetails: SAMPLES };
+const RESULT = { checker: 'warns', valid: true, summary: 'fine', anomalies: [], ...FIELDS };
 const CHECKER = `export default {
   name: 'warns',
   summary: 'gives every warning',
   anomalies: {},
-  create: () => ({
-    name: 'warns',
-    check: () => ({ checker: 'warns', valid: true, summary: 'fine', anomalies: [], ...${JSON.stringify(FIELDS)} }),
-  }),
+  create: () => ({ name: 'warns', check: () => (${JSON.stringify(RESULT)}) }),
 };`;
 const LOAD =
   'raft -w register --nodes 3 -t 4 -r 10 -c 2 --recovery 3 --nemesis kill --also-check ./warns.mjs';

@@ -201,7 +201,7 @@ it('the recovery rate applies after the time limit', async () => {
 });
 
 it('a soak says how it searched, and which workloads it left out', async () => {
-  const words = 'soak raft --nemesis kill --trigger any --nodes 3 --rate 20 -t 2 --seeds 1 -j 1';
+  const words = 'soak raft --nemesis kill --trigger any --nodes 3 --rate 20 -t 2 --seeds 1 -j 1 --verbose';
   const { stdout } = await new InProcessUser().run(words);
   expect(stdout).toMatch(
     /\n {2}not run: \d+ other workloads of this target \([\w, -]+\); add --workload all\n/,
