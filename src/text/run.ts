@@ -91,7 +91,7 @@ export function checkLines(results: readonly CheckResult[], paint: Painter, isBr
   const consequences = exitConsequences(results);
   const markOf = (each: CheckResult): string =>
     isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint);
-  const listed = isBrief ? results.filter(({ valid }) => valid !== true) : results;
+  const listed = isBrief ? results.filter((each) => !isPlainPass(each, results)) : results;
   return [...new Set([...invalidInReadingOrder(results), ...listed])].flatMap((each, i) => [
     `  ${markOf(each)} ${each.label ?? each.checker}: ${each.summary}`,
     ...witnessLines(each, consequences, paint, isBrief ? (i === 0 ? 'one' : 'none') : 'full'),
@@ -101,9 +101,15 @@ export function checkLines(results: readonly CheckResult[], paint: Painter, isBr
 }
 
 function failureLines(results: readonly CheckResult[], paint: Painter): string[] {
-  const passed = results.filter(({ valid }) => valid === true).length;
+  const passed = results.filter((each) => isPlainPass(each, results)).length;
   const others = passed === 0 ? '' : `${plural(passed, 'other check')} passed; `;
   return [...checkLines(results, paint, true), `  ${others}the report and --verbose have the details`];
+}
+
+/** The check has passed, and has nothing to say about a failure beside it. */
+function isPlainPass(result: CheckResult, results: readonly CheckResult[]): boolean {
+  const isRelevant = result.stats?.qualifiesFailure === true || isOverruled(result, results);
+  return result.valid === true && !isRelevant && !toleratesMostlyErrors(result);
 }
 
 /** A restart policy excuses each single exit, but a tick would contradict the failure of a crash loop. */

@@ -72,6 +72,7 @@ export class GapGuard {
       valid: true,
       summary: `a note, not a check: the simulator ${refused}; ${advice}`,
       anomalies: [],
+      stats: { qualifiesFailure: true },
     };
   }
 
