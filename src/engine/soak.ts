@@ -16,6 +16,7 @@ import { noteFallbacks } from '../run/native-fallback.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
+import { effectiveFaultCount } from '../views/coverage.ts';
 import {
   type RecordedRun,
   type SeedResult,
@@ -202,6 +203,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     isAbandoned,
     ...(open === 'sampled' && { campaign: results, drawsFaults }),
   });
+  const totals = totalsOf(results);
   const counted = [...runs.values()].map(({ result }) => result);
   const localBurst = verdict.valid === true && (await localBurstCommand(input, threaded, catalog));
   return {
@@ -214,13 +216,16 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     unfinished: [...unfinished.values()]
       .sort((a, b) => a.seed - b.seed)
       .map((each) => ({ ...each, reproduce: each.scenario && reproduceCommand(each.scenario) })),
-    totals: totalsOf(results),
+    totals,
     coverage: coverage.summary,
     ...(searched && { search: searched }),
     summary: summarizeSeeds({
       valid: verdict.valid,
       seeds: results,
       downtime: coverage.summary,
+      ...(open === 'sampled' && {
+        effort: { operations: totals.counts.ok, faults: effectiveFaultCount(coverage.summary) },
+      }),
       drawsFaults,
       search: searched || undefined,
       others: droppedLinkWarnings(dropped, counted),

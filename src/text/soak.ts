@@ -5,9 +5,9 @@ import { keptBoundsText, recoveryNotes } from '../core/liveness/declared-bounds.
 import { isSimulated } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { warningFields, warningKey, warningsIn } from '../core/warnings/warning.ts';
+import { type Warning, warningFields, warningKey, warningsIn } from '../core/warnings/warning.ts';
+import { effectiveFaultCount } from '../views/coverage.ts';
 import { probesOfAll } from '../views/probes.ts';
-import { untriedRecipes } from '../views/search.ts';
 import {
   isOnlyUntested,
   isVoidBurst,
@@ -59,7 +59,9 @@ export function soakLines(soak: SoakResult, paint: Painter, isVerbose = true): s
   const silent = neverEffective(results).flatMap(({ name, isSilent }) => (isSilent ? name : []));
   const missed = `  the bug ${subject.bug} was not caught; more seeds, or other faults, may reach it`;
   const shownWarnings = new Set(warningsIn(failure?.result ?? {}).map(warningKey));
-  const warnings = summary.warningDetails.filter((each) => !shownWarnings.has(warningKey(each)));
+  const warnings = summary.warningDetails.filter(
+    (each) => each !== littleTested(soak) && !shownWarnings.has(warningKey(each)),
+  );
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint, isVerbose), '']),
     headline(soak, paint),
@@ -84,7 +86,7 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
   const { ok, fail, info } = probes ?? totals.counts;
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${subject.on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
-  const effective = grouped(effectiveFaultCount(soak));
+  const effective = grouped(effectiveFaultCount(coverage));
   return [
     labelled(
       probes ? 'probes' : 'operations',
@@ -104,21 +106,6 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
       ? []
       : [labelled('coverage', 'add --verbose to see which faults, recipes and functions ran')]),
   ];
-}
-
-function effectiveFaultCount({ coverage }: SoakResult): number {
-  return coverage.nemeses.reduce((sum, each) => sum + each.faults, 0);
-}
-
-/** A valid soak has tested little without a fault, with few writes, or with under half of its recipes. */
-function littleTestedText(soak: SoakResult): string {
-  const { valid, search, summary, totals } = soak;
-  const faults = effectiveFaultCount(soak);
-  const hasFewWrites = summary.warningDetails.some(({ code }) => code === 'few-writes');
-  const isShort = 2 * untriedRecipes(search).length > (search?.recipes.length ?? 0);
-  if (valid !== true || !(faults === 0 || hasFewWrites || isShort)) return '';
-  const effort = `${plural(totals.counts.ok, 'successful operation')} and ${plural(faults, 'fault')}`;
-  return `; little was tested: ${effort}`;
 }
 
 function threadLines({ localBurst }: SoakResult): string[] {
@@ -144,7 +131,12 @@ function unfinishedSoakLines(soak: SoakResult, paint: Painter): string[] {
 function headline(soak: SoakResult, paint: Painter): string {
   const { subject, results, totals, valid } = soak;
   const verdict = paint.verdict(qualifiedVerdict(valid, results), valid);
-  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${littleTestedText(soak)}${untriedText(soak)}`;
+  const little = littleTested(soak);
+  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${little ? `; ${little.message}` : ''}${untriedText(soak)}`;
+}
+
+function littleTested({ summary }: SoakResult): Warning | undefined {
+  return summary.warningDetails.find(({ code }) => code === 'little-tested');
 }
 
 function assertionsOf(results: readonly SeedResult[]): AssertionSummary[] {

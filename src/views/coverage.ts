@@ -130,3 +130,7 @@ export function isMostlyDown({
 }: Pick<FaultCoverage, 'downMs' | 'underFaultsMs'>): boolean {
   return 2 * downMs > underFaultsMs;
 }
+
+export function effectiveFaultCount({ nemeses }: Pick<SoakCoverage, 'nemeses'>): number {
+  return nemeses.reduce((sum, { faults }) => sum + faults, 0);
+}

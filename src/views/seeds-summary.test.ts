@@ -71,3 +71,18 @@ it.each([
   const seeds = seedsWith({ scenario });
   expect(summarizeSeeds({ valid: true, seeds, downtime: MOSTLY_DOWN, drawsFaults }).warnings).toEqual([]);
 });
+
+it.each([
+  [{ operations: 40, faults: 0 }, 0, true],
+  [{ operations: 40, faults: 9 }, 2, true],
+  [{ operations: 40, faults: 9 }, 1, false],
+])('a valid soak with %j and %i of 3 recipes untried has tested little: %s', (effort, untried, isLittle) => {
+  const recipes = [0, 1, 2].map((i) => ({ name: `r${i}`, missingSeeds: i < untried ? 1 : 0 }));
+  const { warningDetails } = summarizeSeeds({
+    valid: true,
+    seeds: seedsWith({}),
+    effort,
+    search: { recipes },
+  });
+  expect(warningDetails).toMatchObject(isLittle ? [{ code: 'little-tested', data: effort }] : []);
+});

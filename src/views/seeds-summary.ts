@@ -40,6 +40,8 @@ export interface SeedSet {
   /** faultline chose the faults itself. */
   readonly drawsFaults?: boolean | undefined;
   readonly search?: SearchSummary | undefined;
+  /** Set for a soak, which chooses how much it tests: its successful operations and effective faults. */
+  readonly effort?: { readonly operations: number; readonly faults: number };
   /** Warnings that come from no seed that counts. */
   readonly others?: readonly Warning[];
 }
@@ -52,7 +54,13 @@ export function summarizeSeeds(set: SeedSet): SeedsSummary {
     name: `seed ${each.seed}`,
     warnings: ownWarnings(each).filter(applies),
   }));
-  const ofSet = [...fewWritesWarnings(seeds), ...searchWarnings(set), ...others];
+  const fewWrites = fewWritesWarnings(seeds);
+  const ofSet = [
+    ...effortWarnings(set, fewWrites.length > 0),
+    ...fewWrites,
+    ...searchWarnings(set),
+    ...others,
+  ];
   const ofDowntime = downtime === undefined || drawsFaults ? [] : downtimeWarnings(downtime, seeds);
   return {
     valid,
@@ -100,6 +108,13 @@ export function mergedWarnings(
       message: `${name}${size === 1 ? '' : ` and ${grouped(size - 1)} more`}: ${first.message}`,
     };
   });
+}
+
+/** A valid soak has tested little without a fault, with few writes, or with under half of its recipes. */
+function effortWarnings({ valid, effort, search }: SeedSet, hasFewWrites: boolean): Warning[] {
+  if (valid !== true || effort === undefined) return [];
+  const isShort = 2 * untriedRecipes(search).length > (search?.recipes.length ?? 0);
+  return effort.faults === 0 || hasFewWrites || isShort ? [warning('little-tested', effort)] : [];
 }
 
 /** A soak draws some harsh seeds on purpose, so only their share tells that it has tested little. */

@@ -3,6 +3,11 @@ import { counted, grouped } from '../wording.ts';
 import type { About, WarningRows } from './row.ts';
 
 export const SEARCH_WARNINGS = {
+  // The console has it in the headline of the soak.
+  'little-tested': {
+    text: ({ operations, faults }: { operations: number; faults: number }) =>
+      `little was tested: ${counted(operations, 'successful operation')} and ${counted(faults, 'effective fault')}`,
+  },
   'few-writes': {
     text: ({ seeds, seedsWithFaults }: { seeds: number; seedsWithFaults: number }) =>
       `in ${grouped(seeds)} of ${counted(seedsWithFaults, 'seed')} with faults, hardly a write succeeded before ` +
