@@ -20,6 +20,15 @@ export const WEAKER_PROMISES = ['last-writer-wins', 'lagging-lists', 'stale-read
 /** One of the weaker promises that a resource may make. */
 export type WeakerPromise = (typeof WEAKER_PROMISES)[number];
 
+/** An anomaly that the check of the client has seen before a run, in requests without faults. */
+export interface CheckAnomaly {
+  /** The checker's name for it, such as `lost-create`, or `fields-reset`. */
+  readonly type: string;
+  readonly message: string;
+  /** The requests that show it, each with its response. */
+  readonly exchanges: readonly { readonly request: string; readonly response: string }[];
+}
+
 /** What the workload needs to know about one kind of record, such as `/notes/`. */
 export interface ResourceShape {
   readonly name: string;

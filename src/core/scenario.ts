@@ -7,6 +7,7 @@ import type { FailoverBound } from './liveness/declared-bounds.ts';
 import type { NativeFallback } from './native-fallback.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
+import type { CheckAnomaly } from './resources.ts';
 import type { ChosenSettings } from './setting.ts';
 import type { WhatIf } from './what-if.ts';
 import type { KeyPoolOptions } from './workload.ts';
@@ -121,8 +122,12 @@ export interface Scenario extends KeyPoolOptions {
   readonly consistencyModels: readonly string[];
   /** For the workload `resources`: the complete description of each resource, with its placeholders. */
   readonly resources?: Readonly<Record<string, unknown>>;
-  /** The digest of the descriptions from which `resources` was learned, and the warnings of that check. */
-  readonly learning?: { readonly digest: string; readonly notes: readonly string[] };
+  /** The digest of the descriptions from which `resources` was learned, and what that check has seen. */
+  readonly learning?: {
+    readonly digest: string;
+    readonly notes: readonly string[];
+    readonly anomalies?: readonly CheckAnomaly[] | undefined;
+  };
   readonly seed: number;
   /** The reproduction file that is being replayed. */
   readonly file?: string;
@@ -181,4 +186,9 @@ export function isSimulated({ on }: Pick<Scenario, 'on'>): boolean {
 /** Whether the run replays a reproduction file, which has only the load and faults that a failure needs. */
 export function isShrunk({ file }: Pick<Scenario, 'file'>): boolean {
   return file !== undefined;
+}
+
+/** The anomalies of the check that count for the run. A shrunk run or a what-if tests only one failure. */
+export function checkAnomaliesOf(scenario: Scenario): readonly CheckAnomaly[] {
+  return isShrunk(scenario) || scenario.whatIf !== undefined ? [] : (scenario.learning?.anomalies ?? []);
 }

@@ -19,7 +19,9 @@ type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 export function warningsOfSeed(valid: Verdict, run: WarnedRun, warnsOfSchedule = true): Warning[] {
   const copies = run.evidence?.userFileCopies;
   // The notes in a reproduction file describe the system as it was, which may have been fixed since.
-  const notes = isShrunk(run.scenario) ? [] : (run.scenario.learning?.notes ?? []);
+  const { notes: all = [], anomalies = [] } = isShrunk(run.scenario) ? {} : (run.scenario.learning ?? {});
+  // The verdict has the anomalies as reasons.
+  const notes = all.filter((note) => !anomalies.some(({ message }) => message === note));
   return [
     ...(copies === undefined ? [] : [warning('user-files-changed', { copies })]),
     ...egressWarnings(run.evidence?.egress),

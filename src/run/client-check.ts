@@ -99,8 +99,9 @@ export async function resourceFindings(
   const value = await ownClusterReply<Partial<Misfit & ResourceFindings>>(request, parts, CHECK_CLIENT);
   if (value === undefined) return undefined;
   // The copy has no object of a simulated machine, and equals what a stored scenario will hold.
-  const { learned = {}, notes = [], misfits, ...misfit } = JSON.parse(JSON.stringify(value)) as typeof value;
-  return { learned, notes, misfits: misfits ?? ('problem' in misfit ? [misfit as Misfit] : []) };
+  const copy = JSON.parse(JSON.stringify(value)) as typeof value;
+  const { learned = {}, notes = [], anomalies = [], misfits, ...misfit } = copy;
+  return { learned, notes, anomalies, misfits: misfits ?? ('problem' in misfit ? [misfit as Misfit] : []) };
 }
 
 /**

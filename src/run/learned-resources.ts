@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import type { Catalog } from '../catalog.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { checkAnomaliesOf, type Scenario } from '../core/scenario.ts';
 import { settingValues } from '../core/setting.ts';
 import { describedClientOf, type ResourceFindings } from '../target/described-client.ts';
 import type { LearnedResources } from '../target/resource-description.ts';
@@ -19,6 +19,8 @@ import {
 
 /** The fields of a scenario that hold what was learned. Both are absent if the system did not start. */
 export type LearnedFields = Pick<Scenario, 'resources' | 'learning'>;
+
+type Learning = NonNullable<Scenario['learning']>;
 
 export type LearningRequest = CheckRequest & LearningReports;
 
@@ -53,14 +55,29 @@ export async function scenarioWithResources(request: LearningRequest, parts: Par
       learning?.digest === digest
         ? overreach(stored as LearnedResources, given)
         : 'the target now describes them differently';
-    if (problem === undefined) return request.scenario;
+    if (problem === undefined) return withPresentAnomalies(request, parts);
     await request.onOutdated?.(`the stored resources are learned again, because ${problem}`);
   }
   await described.checkRequirements(parts.deployment);
   const findings = await findingsOnce({ ...request, scenario }, parts);
   if (findings === undefined) return scenario;
   throwIfMisfit(parts, findings.misfits[0]);
-  return { ...scenario, resources: findings.learned, learning: { digest, notes: findings.notes } };
+  return { ...scenario, resources: findings.learned, learning: learningOf(digest, findings) };
+}
+
+function learningOf(digest: string, { notes, anomalies = [] }: ResourceFindings): Learning {
+  return { digest, notes, ...(anomalies.length > 0 && { anomalies }) };
+}
+
+/** The system may have been fixed since a stored check saw an anomaly, so the check is made again. */
+async function withPresentAnomalies(request: LearningRequest, parts: Parts): Promise<Scenario> {
+  if (checkAnomaliesOf(request.scenario).length === 0) return request.scenario;
+  const { resources: _resources, learning, ...scenario } = request.scenario;
+  const findings = await findingsOnce({ ...request, scenario }, parts);
+  if (findings === undefined || findings.misfits.length > 0) return request.scenario;
+  const earlier = learning!.anomalies!.map(({ message }) => message);
+  const notes = learning!.notes.filter((note) => !earlier.includes(note));
+  return { ...request.scenario, learning: learningOf(learning!.digest, { ...findings, notes }) };
 }
 
 async function findingsOnce(request: LearningRequest, parts: Parts): Promise<ResourceFindings | undefined> {

@@ -28,6 +28,16 @@ const [BEFORE, AFTER] = [
   [7, 7.1],
 ];
 
+it('an anomaly that the check of resources saw counts, except in a shrunk run', () => {
+  const anomalies = [
+    { type: 'lost-create', message: 'x', exchanges: [{ request: 'GET /', response: '404' }] },
+  ];
+  const run = { ops: [BEFORE], learning: { notes: ['x'], anomalies } };
+  expect(verdict(run)).toEqual(['unknown', 'seen-in-check', 'diagnostic']);
+  expect(verdict({ ...run, file: 'shrunk.json' })).toEqual([true]);
+  expect(verdict({ ...run, learning: { notes: ['x'] } })).toEqual([true]);
+});
+
 it('a fault must overlap the load', () => {
   expect(verdict({ ops: [BEFORE, AFTER], faults: [kill(5, 5.1)] })).toEqual([true]);
   expect(verdict({ ops: [[0, 5.5], AFTER], faults: [kill(5, 6)] })).toEqual([true]);

@@ -12,7 +12,7 @@ import { type History, NONE } from '../core/history/history.ts';
 import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { FAILING_NS_MAX, hasSlowStart } from '../core/liveness/excuses.ts';
 import { Liveness } from '../core/liveness/liveness.ts';
-import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
+import { checkAnomaliesOf, isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { isUntested } from '../core/verdict/examined.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
@@ -41,7 +41,20 @@ export function verdictOfRun(run: RunRecord): Reasoned {
     replayDifference === undefined
       ? []
       : [{ code: 'no-replay', message: `the run does not replay: ${replayDifference}` }];
-  return reasoned([...noReplay, ...noResponse(run), ...findings(relevantResults(run)), ...gaps(run)]);
+  const found = [...findings(relevantResults(run)), ...seenInCheck(run)];
+  return reasoned([...noReplay, ...noResponse(run), ...found, ...gaps(run)]);
+}
+
+/** Such an anomaly is not in the history, and a wrong description can cause it, so it is not a failure. */
+function seenInCheck({ scenario, results }: RunRecord): Reason[] {
+  // The requests would crowd out the witness of a failure.
+  const hasFailed = results.some(({ valid }) => valid === false);
+  return checkAnomaliesOf(scenario).flatMap(({ type, message, exchanges }): Reason[] => [
+    { code: 'seen-in-check', subject: type, message: `the check before the run saw ${type} in ${message}` },
+    ...(hasFailed ? [] : exchanges).map(
+      ({ request, response }): Reason => ({ code: 'diagnostic', message: `${request} → ${response}` }),
+    ),
+  ]);
 }
 
 /**

@@ -166,7 +166,21 @@ const scenario = v.object({
   consistencyModels: v.optional(strings),
   // `checkersOf` validates each resource with the schema of a description, before any use.
   resources: v.optional(v.record(string, v.object({}))),
-  learning: v.optional(v.object({ digest: string, notes: strings })),
+  learning: v.optional(
+    v.object({
+      digest: string,
+      notes: strings,
+      anomalies: v.optional(
+        v.array(
+          v.object({
+            type: string,
+            message: string,
+            exchanges: v.array(v.object({ request: string, response: string })),
+          }),
+        ),
+      ),
+    }),
+  ),
   file: v.optional(string),
   forks: v.optional(v.array(v.object({ atNs: number, seed: number, aheadNs: v.optional(number) }))),
   effectsWaitS: v.optional(number),

@@ -2,6 +2,7 @@
 
 import type { AsyncClient } from '../core/client.ts';
 import { FaultlineError } from '../core/errors.ts';
+import type { CheckAnomaly } from '../core/resources.ts';
 import type { ClientDescription } from './client-description.ts';
 import type { LearnedResources } from './resource-description.ts';
 import type { ServerNode } from './server-target.ts';
@@ -41,6 +42,8 @@ export interface Learning {
   readonly learned: LearnedResources;
   /** What a run will not test, and why. */
   readonly notes: readonly string[];
+  /** Each of their messages is among `notes` too. */
+  readonly anomalies?: readonly CheckAnomaly[];
 }
 
 /** The resources that fit, and a misfit for each of the others. */

@@ -16,6 +16,7 @@ export type ReasonCode =
   | 'idle-nemesis'
   | 'idle-trigger'
   | 'missed-aim'
+  | 'seen-in-check'
   | 'interrupted'
   | 'incomplete'
   | 'no-replay'

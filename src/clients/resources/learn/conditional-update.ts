@@ -44,10 +44,12 @@ export async function learnConditionalUpdate(lab: Lab): Promise<void> {
         `if it promises to, ${operationAdvice(lab, 'conditionalUpdate')}`,
     );
   if (isIgnored)
-    lab.note(
+    lab.anomalies.add(
+      'two-if-match-winners',
       'the server applied a conditional update with an old version; that is a bug of the server ' +
         'if "conditionalUpdate" sends {version} where the server expects it, ' +
         'and "read" saves a version that each update changes',
+      [first, current.attempt, stale.attempt],
     );
   else if (preconditionFailed === undefined && stale.attempt?.completion.type !== 'fail')
     lab.note(

@@ -47,6 +47,7 @@ export async function learnCreateAndRead(lab: Lab): Promise<BodyFormat> {
   for (const candidate of search.candidates()) {
     let pair = await search.acceptedPair(candidate.steps);
     if (pair === undefined) continue;
+    const firstPair = pair;
     let found = await findRecords(lab, pair);
     const replaced = found instanceof Error ? await guard.checkUnreadablePair(pair) : undefined;
     const isEchoed = markPlaces(lab, lastResponse(pair[0].creation)?.body, pair[0]).size > 0;
@@ -55,12 +56,12 @@ export async function learnCreateAndRead(lab: Lab): Promise<BodyFormat> {
       pair = (await search.acceptedPair(candidate.steps)) ?? pair;
       found = await findRecords(lab, pair);
       if (found instanceof Error && replaced) throw replaced;
-      lab.note('a read did not show a record whose create was acknowledged');
     }
     if (!(found instanceof Error)) {
       const plain = fields.filter((field) => !found.places.has(field) && !isSentId(lab, field));
       const markedCount = lab.fields.length;
       const format = await learnLayout(lab, candidate.wrapper, pair, found, plain);
+      if (pair !== firstPair) await lab.anomalies.reviewUnread(firstPair);
       await proveOtherCreates(lab, search.riskyPairs, lab.fields.length < markedCount);
       if (unreadable.length > 0)
         lab.note('the server accepted bodies in a wrong format, so empty records may remain');

@@ -30,12 +30,18 @@ export async function learnDelete(lab: Lab): Promise<void> {
   );
   if (lab.isOurs(after.record)) await learnFlag(lab, sibling, before.record, after.record);
   else if (after.record !== null) learnMissingRead(lab, after, before);
-  if (!lab.isOurs((await lab.read(sibling)).record))
-    lab.note('the delete of one record made another unreadable');
+  const other = await lab.read(sibling);
+  if (other.record !== undefined && !lab.isOurs(other.record)) {
+    const problem = `the delete of the record ${specimen.id} made the record ${sibling.id} unreadable`;
+    lab.anomalies.addUnlessLagging('read', 'lost-create', problem, [sibling.creation, deletion, other]);
+  }
   const last = await lab.read(specimen);
   if (lab.isOurs(last.record))
-    return lab.note(
+    return lab.anomalies.addUnlessLagging(
+      'read',
+      'deleted-record-returns',
       'a read still shows a deleted record; if a field marks it, add "deleted: { FIELD: VALUE }"',
+      [deletion, last],
     );
   if (last.record !== null)
     return lab.note(
@@ -155,12 +161,17 @@ async function learnUpdateOfDeleted(lab: Lab, specimen: Specimen, success: Resou
   const update = await lab.changeDeleted('update', specimen, { fields });
   if (update === undefined) return;
   const isOk = update.completion.type === 'ok';
-  const isBack = isOk && lab.isOurs((await lab.readUntil(specimen, ({ record }) => record !== null)).record);
+  const read = isOk ? await lab.readUntil(specimen, ({ record }) => record !== null) : undefined;
+  const isBack = lab.isOurs(read?.record);
   if (!isBack && learnNotFound(lab, 'update', update, success)) return;
-  if (!isOk || lab.given.upsert !== undefined) return;
+  if (!isOk || lab.given.upsert) return;
   // A PUT is meant to create a missing record. A PATCH that does so is more likely a bug.
-  if (isBack && /^PATCH\s/.test(steps.at(writeIndex(steps))!.request ?? ''))
-    return lab.note('a PATCH brought a deleted record back; if that is intended, add "upsert: true"');
+  const isPatch = /^PATCH\s/.test(steps.at(writeIndex(steps))!.request ?? '');
+  if (lab.given.upsert === false || (isBack && isPatch)) {
+    const problem = 'an update brought a deleted record back; if that is intended, add "upsert: true"';
+    if (lab.shows(read?.record, fields)) lab.anomalies.add('deleted-record-returns', problem, [update, read]);
+    return;
+  }
   lab.learn({ upsert: true });
   lab.note(
     `no record is both updated and deleted, because an update ${isBack ? 'creates' : 'succeeds on'} a ` +

@@ -15,6 +15,7 @@ import type { RecordId, Resource, ResourceArguments, ResourceAttempt } from '../
 import type { ResourceSession } from '../resource-session.ts';
 import type { CreateGuard } from './create-guard.ts';
 import { leavesIn } from './json-search.ts';
+import { SeenAnomalies } from './seen-anomalies.ts';
 
 export type Description = ResourceDescription<Step>;
 export type Facts = Partial<Description>;
@@ -66,6 +67,7 @@ export class Lab {
   readonly resources: ResourceSession;
   readonly limits: Limits;
   readonly notes = new Set<string>();
+  readonly anomalies = new SeenAnomalies(this);
   /** The records that the server has accepted, the oldest first. */
   readonly specimens = new Set<Specimen>();
   /** The bodies of the responses to the updates after which a record was gone from its id. */
@@ -127,6 +129,11 @@ export class Lab {
     const place = `${this.resources.section.protocol}.resources.${this.name}.${field}`;
     const { exchanges = [] } = attempts.length > 0 ? misfitOf(this.#session, place, attempts) : {};
     return new DoesNotFit({ place, problem, exchanges, resource: this.name });
+  }
+
+  /** The problem and the last requests that show it, without credentials or the user's records. */
+  shown(problem: string, attempts: readonly Attempt[]): Pick<Misfit, 'problem' | 'exchanges'> {
+    return misfitOf(this.#session, this.name, attempts, problem);
   }
 
   /** Why the attempt did not succeed, without credentials. */
@@ -202,7 +209,7 @@ export class Lab {
         throw this.misfit('create', [creation], `a further create failed: ${this.reason(creation)}`);
       const read = await this.readUntil(specimen, ({ record }) => this.shows(record, fields));
       if (this.shows(read.record, fields)) return specimen;
-      this.note('a read did not show a record whose create was acknowledged');
+      this.anomalies.addLostCreate(specimen, read);
       attempts.push(creation, read);
     }
     throw this.misfit('read', attempts.slice(-2), 'a read does not show the fields that the create wrote');

@@ -54,8 +54,8 @@ it('learns any mix of styles without harm, and accepts what it has learned', asy
   const names = (paths) => paths.map((path) => path.split('.').at(-1).replace('heading', 'title'));
   const property = fc.asyncProperty(styles, async (style) => {
     const api = new MockApi(style);
-    const { learned, misfits } = await checked({ [PATH]: EXAMPLE }, (request) => api.respond(request));
-    expect(misfits).toBeUndefined();
+    const { learned, misfits, anomalies } = await checked({ [PATH]: EXAMPLE }, (each) => api.respond(each));
+    expect([misfits, anomalies]).toEqual([undefined, []]);
     expect(overreach(learned, { [PATH]: { example: EXAMPLE } })).toBeUndefined();
     const [shape] = resourceShapes(learned);
     const [hasUpdate, hasDelete] = [style.update !== 'none', style.deleted !== 'none'];

@@ -66,7 +66,8 @@ export async function learnResources(
   const fitting = labs.filter(({ name }) => !misfits.some(({ resource }) => resource === name));
   const learned = Object.fromEntries(fitting.map(({ name, draft }) => [name, inOrder(draft)]));
   const notes = fitting.flatMap((lab) => [...lab.notes]);
-  return misfits.length === 0 ? { learned, notes } : { ...misfits[0]!, learned, notes, misfits };
+  const learning = { learned, notes, anomalies: fitting.flatMap((lab) => lab.anomalies.all) };
+  return misfits.length === 0 ? learning : { ...misfits[0]!, ...learning, misfits };
 }
 
 /** Nothing is deleted, since the record may now have our marks, or be the child of one of our records. */
@@ -104,6 +105,7 @@ async function learnResource(lab: Lab, misfits: readonly Misfit[], skipsPages: b
   await learnRepeatedCreates(lab, original);
   await learnDelete(lab);
   await learnStatuses(lab);
+  await lab.anomalies.reviewUnlisted();
   if (lab.resources.isParent(lab.name)) await createParent(lab);
 }
 

@@ -1,6 +1,7 @@
 /**
  * Learns how to get all of a list. It makes the list longer than a page, with a small page size if the server
- * has one and with more records otherwise, and accepts a way to page only if that way returns every record.
+ * has one and with more records otherwise, and looks for a way to page that returns every record. Pages that
+ * advance but omit records are kept too, because the omission is a bug for the run to find.
  */
 import type { Response, Step } from '../../protocol.ts';
 import { resultOf, Unexpected } from '../../result.ts';
@@ -18,6 +19,9 @@ const LENGTH_MIN = 32;
 const GROWTH_MS_MAX = 5000;
 const LARGE_SIZES = [1000, 100, 50];
 const POINTERS_MAX = 4;
+const PAGES_SHOWN_MAX = 4;
+/** With this many records beyond the first page, later pages have some even if they skip a few. */
+const EXTRA_RECORDS = 10;
 
 export interface Paging {
   readonly steps: readonly Step[];
@@ -112,13 +116,13 @@ export class PageSearch {
     // The first search may have run before a lagging list had the new records.
     const paged = (await this.#withPageSize(listing)) ?? (await this.#paged(steps, listing));
     if (paged !== undefined) return { steps: paged };
-    if (listing.attempt.completion.type !== 'ok' || !listing.hasOurs) return undefined;
+    if (listing.attempt.completion.type !== 'ok' || !listing.hasOurs) return this.#advancing(listing);
     await this.#create(3);
-    const { ids, attempt } = await this.#settled(steps);
-    if (ids.size > listing.ids.size) {
-      lab.note('a list lacked a record whose create was acknowledged');
-      return { steps };
-    }
+    const settled = await this.#settled(steps);
+    const { ids, attempt } = settled;
+    if (ids.size > listing.ids.size) return { steps: await this.#omitting(steps, settled) };
+    const advancing = await this.#advancing(settled);
+    if (advancing !== undefined) return advancing;
     if (this.#isPaged || (lab.given.listLimit ?? 0) > ids.size) {
       const advice = this.#isPaged ? 'check how it requests the next page' : 'lower "listLimit"';
       throw lab.misfit('list', [attempt], `it ends after ${ids.size} records, but there are more; ${advice}`);
@@ -130,6 +134,41 @@ export class PageSearch {
     return { steps, facts: { listLimit: lab.given.listLimit ?? ids.size } };
   }
 
+  /** Reports the first of our records that the list lacks, and returns the steps. */
+  async #omitting(steps: readonly Step[], { attempt, ids }: Listing): Promise<readonly Step[]> {
+    const lab = this.#lab;
+    const missing = this.#specimens.find(({ id }) => !ids.has(String(id)));
+    if (missing === undefined || attempt.completion.type !== 'ok') return steps;
+    const read = lab.draft.read ? await lab.read(missing) : undefined;
+    const problem = `a list lacked the record with the id ${missing.id}, whose create was acknowledged`;
+    const pages = { ...attempt, exchanges: attempt.exchanges.slice(-PAGES_SHOWN_MAX) };
+    if (read?.record === null) lab.anomalies.addLostCreate(missing, read);
+    else lab.anomalies.addUnlessLagging('list', 'list-disagrees', problem, [missing.creation, pages]);
+    return steps;
+  }
+
+  /**
+   * The first way to page that reaches later records, although it omits some. A guessed parameter may mean
+   * something else to the server, so it must reach at least half of our records beyond the first page.
+   */
+  async #advancing(firstPage: Listing): Promise<Paging | undefined> {
+    if (this.#candidates(this.#steps, firstPage).length === 0) return undefined;
+    await this.#create(EXTRA_RECORDS);
+    const page = await this.#listing(this.#steps);
+    const beyond = this.#specimens.filter(({ id }) => !page.ids.has(String(id)));
+    for (const candidate of this.#candidates(this.#steps, page)) {
+      const all = await this.#listing(candidate);
+      if (!advances(page, all) || !all.hasOurs) continue;
+      const reached = beyond.filter(({ id }) => all.ids.has(String(id)));
+      if (!followsLinks(candidate) && 2 * reached.length < beyond.length) continue;
+      // A server may serve only so many pages, and the list then does not grow.
+      await this.#create(3);
+      const longer = await this.#settled(candidate);
+      if (longer.ids.size > all.ids.size) return { steps: await this.#omitting(candidate, longer) };
+    }
+    return undefined;
+  }
+
   /** Learns the paging on small pages, and then asks for large ones, since one page is a better snapshot. */
   async #withPageSize(whole: Listing): Promise<Step[] | undefined> {
     if (whole.ids.size < 3) return undefined;
@@ -138,6 +177,9 @@ export class PageSearch {
     for await (const { name, small, page } of this.#smallPages(size, whole)) {
       const paged = await this.#paged(small, page, name);
       if (paged === undefined) continue;
+      // The record that small pages omit need not be one of ours.
+      const { ids } = await this.#listing(paged);
+      if (![...whole.ids].every((id) => ids.has(id))) continue;
       for (const large of [...LARGE_SIZES, whole.ids.size]) {
         const steps = withFields(paged, { query: { [name]: large } });
         if (this.#isComplete(await this.#listing(steps))) return steps;
@@ -173,20 +215,47 @@ export class PageSearch {
     return this.#isComplete(all) && (all.attempt.pages ?? 0) > 1;
   }
 
-  async #paged(steps: readonly Step[], page: Listing, sizeName?: string): Promise<Step[] | undefined> {
-    const response = lastResponse(page.attempt);
-    const last = steps.at(-1)!;
-    if (this.#isPaged || !response?.isSuccess || !/^GET\s/.test(last.request ?? '')) return undefined;
-    const { id, views } = this.#lab.draft;
-    for (const fields of pagingCandidates(response, last, views?.list?.[id!] || id!, sizeName)) {
-      const candidate = withFields(steps, fields);
+  async #paged(
+    steps: readonly Step[],
+    page: Listing,
+    sizeName?: string,
+  ): Promise<readonly Step[] | undefined> {
+    let omittingLink: Step[] | undefined;
+    for (const candidate of this.#candidates(steps, page, sizeName)) {
       const all = await this.#listing(candidate);
-      // A candidate could otherwise skip page 0, if that page has only the user's records.
-      const hasFirstPage = [...page.ids].every((id) => all.ids.has(id));
-      if (this.#isComplete(all) && hasFirstPage && (all.attempt.pages ?? 0) > 1) return candidate;
+      if (!advances(page, all)) continue;
+      if (!this.#isComplete(all)) {
+        if (followsLinks(candidate)) omittingLink ??= candidate;
+        continue;
+      }
+      if (omittingLink === undefined) return candidate;
+      // The application's clients follow its links, so a parameter that works must not hide a bug in them.
+      const linked = await this.#listing(omittingLink);
+      if (this.#isComplete(linked)) return omittingLink;
+      // A link may only have dropped the page size that the check has guessed.
+      return sizeName === undefined ? this.#omitting(omittingLink, linked) : undefined;
     }
     return undefined;
   }
+
+  #candidates(steps: readonly Step[], page: Listing, sizeName?: string): Step[][] {
+    const response = lastResponse(page.attempt);
+    const last = steps.at(-1)!;
+    if (this.#isPaged || !response?.isSuccess || !/^GET\s/.test(last.request ?? '')) return [];
+    const { id, views } = this.#lab.draft;
+    const candidates = pagingCandidates(response, last, views?.list?.[id!] || id!, sizeName);
+    return candidates.map((fields) => withFields(steps, fields));
+  }
+}
+
+/** Without the first page, a candidate could skip page 0, if that page has only the user's records. */
+function advances(firstPage: Listing, all: Listing): boolean {
+  const hasFirstPage = [...firstPage.ids].every((id) => all.ids.has(id));
+  return all.attempt.completion.type === 'ok' && hasFirstPage && (all.attempt.pages ?? 0) > 1;
+}
+
+function followsLinks(steps: readonly Step[]): boolean {
+  return steps.at(-1)!.nextLink !== undefined;
 }
 
 function isPagingField({ path }: Leaf): boolean {

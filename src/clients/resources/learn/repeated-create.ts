@@ -35,7 +35,9 @@ async function learnUnique(lab: Lab, original: Specimen, fields: readonly string
     let copy = await copyOf(lab, original, [field]);
     if (!isCreated(copy)) copy = await copyOf(lab, original, [field]);
     if (isCreated(copy)) {
-      if (lab.given.unique) lab.note(`the server accepted a second record with the same "${field}"`);
+      const problem = `the server accepted a second record with the same "${field}"`;
+      if (lab.given.unique && !isSameRecord(copy, original))
+        lab.anomalies.add('duplicate-unique-value', problem, [original.creation, copy.creation]);
       continue;
     }
     // A server whose quota is used up rejects new values too.
@@ -63,9 +65,14 @@ async function learnIdempotencyKey(lab: Lab): Promise<void> {
   if (lab.resources.section.protocol !== 'http') return;
   const { idempotencyKey = HEADERS.idempotency } = lab.given;
   const first = await lab.tryCreate(lab.newMarks(), { idempotencyKey });
-  const isHonoured = isSameRecord(first, await lab.tryCreate(first.fields, { idempotencyKey }, first.key));
+  const second = await lab.tryCreate(first.fields, { idempotencyKey }, first.key);
+  const isHonoured = isSameRecord(first, second);
   if (lab.given.idempotencyKey !== undefined) {
-    if (!isHonoured) lab.note(`a create that repeated its ${idempotencyKey} did not return the first record`);
+    if (isHonoured) return;
+    const problem = `a create that repeated its ${idempotencyKey} did not return the first record`;
+    if ([first, second].every((each) => isCreated(each) && each.id !== undefined))
+      lab.anomalies.add('duplicate-create', problem, [first.creation, second.creation]);
+    else lab.note(problem);
     return;
   }
   // If the client chooses the id, a create gives the same record without the header too.

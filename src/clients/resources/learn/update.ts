@@ -10,6 +10,7 @@ import { dotted, leavesIn, partAt } from './json-search.ts';
 import { described, extended, type Lab, lacksBody, lastResponse, type Specimen } from './lab.ts';
 import type { BodyFormat } from './layout.ts';
 import { operationAdvice } from './operation-advice.ts';
+import { resetBy, unnamedChanges } from './reset-fields.ts';
 import { awaitTask } from './task.ts';
 
 /**
@@ -23,6 +24,16 @@ interface Trial {
   steps: readonly Step[];
   readonly effects: Map<string, Effect>;
   readonly attempts: ResourceAttempt[];
+  /** By field: its first update that was acknowledged, and the read that did not show that update. */
+  readonly unshown: Map<string, UnshownUpdate>;
+  /** By field: the other fields that its update has changed. */
+  readonly sideEffects: Map<string, readonly string[]>;
+}
+
+interface UnshownUpdate {
+  readonly attempts: readonly ResourceAttempt[];
+  /** The response has the new value. */
+  readonly isEchoed: boolean;
 }
 
 export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
@@ -37,15 +48,10 @@ export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
   const [best] = usable.toSorted((a, b) => changedFields(b).length - changedFields(a).length);
   const isSeen = best !== undefined && changedFields(best).length > 0;
   const chosen = isSeen ? best : unseenUpdate(usable);
+  await reportSideEffects(lab, chosen, trials);
   if (chosen === undefined) return learnNoUpdate(lab, trials);
   const mutable = isSeen ? changedFields(chosen) : fieldsWith(chosen, 'unseen');
-  if (!isSeen)
-    lab.note(
-      'when the requests were learned, an update was acknowledged, but no read showed it; ' +
-        'if the request is wrong, correct "update"',
-    );
-  if (fieldsWith(chosen, 'erased').length > 0)
-    lab.note('an update changed fields that it did not name; if it replaces the record, send {record}');
+  reportLostUpdates(lab, chosen, isSeen);
   lab.learn({ update: described(chosen.steps) });
   const immutable = lab.fields.filter((field) => !mutable.includes(field));
   const unexpected = fields.filter((field) => immutable.includes(field)).join(', ');
@@ -56,17 +62,58 @@ export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
   else lab.note(`updates leave out ${unexpected}, because a change was rejected, ignored or moved the id`);
 }
 
+/** PATCH promises to keep the fields that it does not name, and so does a user who describes `{changes}`. */
+async function reportSideEffects(
+  lab: Lab,
+  chosen: Trial | undefined,
+  trials: readonly Trial[],
+): Promise<void> {
+  const isGiven = !lacksBody(lab.steps('update'));
+  const mustKeep = ({ steps }: Trial): boolean => isPartial(steps) && (isGiven || isPatch(steps));
+  const trial =
+    chosen && mustKeep(chosen) ? chosen : trials.find((each) => mustKeep(each) && each.sideEffects.size > 0);
+  const advice = 'if it replaces the record, send {record} in "update"';
+  const examined = new Set<string>();
+  for (const [field, others] of trial?.sideEffects ?? []) {
+    if (others.every((other) => examined.has(other))) continue;
+    for (const other of others) examined.add(other);
+    const reset = await resetBy(lab, trial!.steps, field);
+    if (reset === undefined) continue;
+    const problem = `an update of only ${field} reset ${reset.changes.join(', ')}; ${advice}`;
+    return lab.anomalies.add('fields-reset', problem, reset.attempts);
+  }
+  for (const field of chosen ? fieldsWith(chosen, 'erased').slice(0, 1) : []) {
+    const others = chosen!.sideEffects.get(field)?.join(', ') ?? 'the fields beside it';
+    const requests = chosen!.steps.map(({ request, sql }) => request ?? sql).filter(Boolean);
+    lab.note(`an update of ${field} (${requests.join(', ')}) also changed ${others}; ${advice}`);
+  }
+}
+
+/** An update that no read shows may be of a field that cannot change, unless something says that it can. */
+function reportLostUpdates(lab: Lab, { unshown, effects }: Trial, isAnySeen: boolean): void {
+  for (const [field, { attempts, isEchoed }] of unshown) {
+    const isChangeable = effects.get(field) === 'applied' || effects.get(field) === 'erased';
+    if (isAnySeen && !isChangeable && !isEchoed && lab.given.immutable === undefined) continue;
+    const advice = isAnySeen
+      ? 'if the field cannot change, list it in "immutable"'
+      : 'if the request is wrong, correct "update"';
+    const problem = `an update of ${field} was acknowledged, but no read showed it`;
+    const text = isChangeable ? problem : `${problem}; ${advice}`;
+    lab.anomalies.addUnlessLagging('read', 'lost-update', text, attempts);
+  }
+}
+
 /**
  * No read has shown that a partial update retains the other fields, and HTTP promises that only for PATCH.
  * The whole record is correct either way.
  */
 function unseenUpdate(trials: readonly Trial[]): Trial | undefined {
   const unseen = trials.filter((trial) => fieldsWith(trial, 'unseen').length > 0);
-  return (
-    unseen.find(
-      ({ steps }) => !isPartial(steps) || steps.some(({ request }) => request?.startsWith('PATCH')),
-    ) ?? unseen[0]
-  );
+  return unseen.find(({ steps }) => !isPartial(steps) || isPatch(steps)) ?? unseen[0];
+}
+
+function isPatch(steps: readonly Step[]): boolean {
+  return steps.some(({ request }) => request?.startsWith('PATCH'));
 }
 
 function isPartial(steps: readonly Step[]): boolean {
@@ -164,7 +211,13 @@ class UpdateSearch {
   }
 
   async #trial(steps: readonly Step[]): Promise<Trial> {
-    const trial: Trial = { steps, effects: new Map(), attempts: [] };
+    const trial: Trial = {
+      steps,
+      effects: new Map(),
+      attempts: [],
+      unshown: new Map(),
+      sideEffects: new Map(),
+    };
     for (const field of this.#fields) {
       const effect = await this.#effect(trial, field);
       trial.effects.set(field, effect);
@@ -206,11 +259,14 @@ class UpdateSearch {
     if (lab.shows(read.record, specimen.fields)) {
       if (isDenied) return 'ignored';
       const isEchoed = markPlaces(lab, body, { ...specimen, fields: changes }).has(field);
+      if (!trial.unshown.has(field)) trial.unshown.set(field, { attempts: [update, read], isEchoed });
       return isEchoed || lab.given.update ? 'unseen' : 'unconfirmed';
     }
     specimen.fields = { ...specimen.fields, ...changes };
     if (!lab.shows(read.record, changes)) return 'ignored';
     if (String(lab.resource.idOf(read.record)) !== String(lab.resource.idOf(before))) return 'moved';
+    const others = unnamedChanges(lab, field, before, read.record).map(dotted);
+    if (others.length > 0) trial.sideEffects.set(field, others);
     if (!lab.shows(read.record, specimen.fields) || this.#hasLostPlainField(before, read.record))
       return 'erased';
     this.#specimen = specimen;
