@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { messageOf } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
+import { commonPath, realPath } from '../deployments/user-files/user-files.ts';
 
 const MIB = 2 ** 20;
 const TOTAL_MIB_MAX = 64;
@@ -27,7 +28,10 @@ export interface FileGroup {
 }
 
 export class EarlierContents {
+  /** The real directory that contains all files. `cp` cannot copy a directory onto a symbolic link. */
   readonly #directory: string;
+  /** The real path of each file. The other fields use it, so that a file with two paths gets one copy. */
+  readonly #places = new Map<string, string>();
   /** The content of each file that is still to be saved, or the reason why it is missing. */
   readonly #contents = new Map<string, Content | string>();
   readonly #saved = new Set<string>();
@@ -39,7 +43,8 @@ export class EarlierContents {
 
   /** Each group has the size limit to itself. A file that did not fit may be in a later group again. */
   constructor(directory: string, groups: readonly FileGroup[]) {
-    this.#directory = directory;
+    for (const file of groups.flatMap(({ files }) => files)) this.#places.set(file, realPath(file));
+    this.#directory = commonPath(realPath(directory), [...this.#places.values()]);
     for (const group of groups) this.#read(group);
   }
 
@@ -49,15 +54,20 @@ export class EarlierContents {
   }
 
   hasCopy(file: string): boolean {
-    return this.#saved.has(file);
+    return this.#saved.has(this.#placeOf(file));
+  }
+
+  #placeOf(file: string): string {
+    return this.#places.get(file) ?? realPath(file);
   }
 
   /** Reads the smallest files first, so that one archive or binary cannot displace all the others. */
   #read({ files, weightOf = () => 1 }: FileGroup): void {
-    const unread = files.filter((file) => typeof this.#contents.get(file) !== 'object');
-    const sized = unread.map((file) => {
+    const byPlace = new Map(files.map((file) => [this.#placeOf(file), file]));
+    const unread = [...byPlace].filter(([place]) => typeof this.#contents.get(place) !== 'object');
+    const sized = unread.map(([file, given]) => {
       const { size = 0, mode = 0 } = statSync(file, { throwIfNoEntry: false }) ?? {};
-      return { file, size, mode, cost: size * weightOf(file) };
+      return { file, size, mode, cost: size * weightOf(given) };
     });
     const tooLarge = `faultline retains only the smallest files, up to ${TOTAL_MIB_MAX} MiB of each kind`;
     let totalBytes = 0;
@@ -75,12 +85,13 @@ export class EarlierContents {
   /** Writes one copy of each file, into a directory that only the user can read. */
   save(files: readonly string[], newFiles: readonly string[]): void {
     for (const file of files) {
-      const content = this.#contents.get(file);
+      const place = this.#placeOf(file);
+      const content = this.#contents.get(place);
       if (content === undefined) continue;
-      this.#contents.delete(file);
+      this.#contents.delete(place);
       const subject = `The earlier content of ${path.relative('', file)}`;
       try {
-        this.#news.saved.push(`${subject} is saved as ${this.#writeCopy(file, content)}`);
+        this.#news.saved.push(`${subject} is saved as ${this.#writeCopy(place, content)}`);
       } catch (error) {
         this.#isIncomplete = true;
         this.#news.failed.push(`${subject} is not saved: ${messageOf(error)}`);
@@ -113,7 +124,8 @@ export class EarlierContents {
    */
   #listNewFiles(newFiles: readonly string[]): void {
     const directories = new Set([...this.#saved].map((file) => path.dirname(file)));
-    const files = newFiles.filter((file) => directories.has(path.dirname(file)));
+    const places = newFiles.map((file) => path.join(realPath(path.dirname(file)), path.basename(file)));
+    const files = [...new Set(places)].filter((file) => directories.has(path.dirname(file)));
     if (files.length === 0 && this.#list === undefined) return;
     const list = `${this.#copyDirectory}-new-files.txt`;
     const text = files.map((file) => `${file}\n`).join('');

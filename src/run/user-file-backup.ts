@@ -6,12 +6,28 @@
  */
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
-import type { Listing, Tier } from '../deployments/user-files/file-listing.ts';
-import { shownPaths, UserFiles, unwatchedLines, WAL_SUFFIX } from '../deployments/user-files/user-files.ts';
+import { type Listing, statsOf, type Tier } from '../deployments/user-files/file-listing.ts';
+import { type Prefix, prefixOf, startsWith } from '../deployments/user-files/file-prefix.ts';
+import {
+  realPath,
+  shownPaths,
+  UserFiles,
+  unwatchedLines,
+  WAL_SUFFIX,
+} from '../deployments/user-files/user-files.ts';
+import { declaredTests } from '../target/declared-tests.ts';
+import { describedClientOf } from '../target/described-client.ts';
 import type { Parts } from './assemble.ts';
 import { EarlierContents } from './earlier-contents.ts';
 
 const IF_HARMLESS = 'Keep test data in {data}, and list each file that holds no real data under "mayChange".';
+/** A store under `mayChange` keeps the records of the check, and the run would then be refused. */
+export const IF_NO_STORE = [
+  'This workload must start without data, so its store cannot be a file of yours.',
+  'For a file that is not a store, read "Your own files" in docs/reference/target-files.md.',
+] as const;
+/** Reading more than this to recognize a growing log would delay the start by seconds. */
+const LOG_BYTES_MAX = 2 ** 30;
 
 /** A command has one catalog. The backups are by the file of the target, and the paths that it names. */
 const backups = new WeakMap<Catalog, Map<string, UserFileBackup>>();
@@ -32,9 +48,13 @@ export class UserFileChanged extends BadInputError {
 
 export class UserFileBackup {
   readonly files: UserFiles;
+  /** Whether the workload of the latest run must start without data. */
+  needsEmptyStore = false;
   readonly #listing: Listing;
   readonly #known: ReadonlySet<string>;
   readonly #earlier: EarlierContents;
+  /** How each file began that is named like a log or a cache. */
+  readonly #prefixes = new Map<string, Prefix | undefined>();
   readonly #changed = new Set<string>();
   readonly #noted = new Set<string>();
   /** The lines about unwatched files, until the user has seen them. */
@@ -53,6 +73,9 @@ export class UserFileBackup {
     const byTarget = backups.get(catalog) ?? new Map<string, UserFileBackup>();
     const backup = byTarget.get(key) ?? new UserFileBackup(files, hasView);
     backups.set(catalog, byTarget.set(key, backup));
+    backup.needsEmptyStore =
+      declaredTests(target.plugin, workload.name) === undefined &&
+      describedClientOf(target.plugin, workload.name)?.resources === undefined;
     return backup;
   }
 
@@ -73,9 +96,21 @@ export class UserFileBackup {
       // 300 small files in an unmarked `build/` may have displaced a larger database that stands alone.
       { files: dataOf('visible'), weightOf: (file) => listing.standingOf(file)!.crowding },
       { files: dataOf('hidden') },
-      { files: known.filter(isLogOrCache) },
       { files: dataOf('built') },
+      // A name such as `cache/dump.rdb` must not let other caches displace a file that the target names.
+      { files: known.filter((file) => isLogOrCache(file) && listing.standingOf(file)!.tier === 'named') },
+      { files: known.filter(isLogOrCache) },
     ]);
+    this.#readPrefixes(known.filter(isLogOrCache));
+  }
+
+  #readPrefixes(files: readonly string[]): void {
+    const sized = files.map((file) => ({ file, size: statsOf(file)?.size ?? 0 }));
+    let totalBytes = 0;
+    for (const { file, size } of sized.sort((a, b) => a.size - b.size)) {
+      totalBytes += size;
+      if (totalBytes <= LOG_BYTES_MAX) this.#prefixes.set(file, prefixOf(file, size));
+    }
   }
 
   /** See `RunEvidence.userFileCopies`. */
@@ -87,13 +122,14 @@ export class UserFileBackup {
     return this.#earlier.hasCopy(file);
   }
 
-  /** Saves nothing until a data file has changed, so a log that only grows leaves no copy. */
+  /** Saves nothing while only logs have grown, because those have lost nothing. */
   save(changed: readonly string[]): void {
     // A database is complete only with the write-ahead log of the same moment.
     for (const database of changed.map((file) => file.replace(WAL_SUFFIX, '')))
       for (const file of [database, `${database}-wal`]) if (this.#known.has(file)) this.#changed.add(file);
-    if ([...this.#changed].every((file) => this.files.isLogOrCache(file) || this.#listing.isToolCache(file)))
-      return;
+    const needsNoCopy = (file: string): boolean =>
+      this.#listing.isToolCache(file) || startsWith(file, this.#prefixes.get(file));
+    if ([...this.#changed].every(needsNoCopy)) return;
     this.#earlier.save([...this.#changed], this.#listing.newFilesIn(this.files.list()));
   }
 
@@ -128,17 +164,21 @@ export class UserFileBackup {
     }
     if (outcome.reason instanceof UserFileChanged) throw outcome.reason.with(this.#earlier.takeSentences());
     // A file that may change can still explain an error, such as old data.
-    this.announce(changed);
+    this.announce(changed.filter((file) => !this.files.isOwnOutput(file)));
     throw outcome.reason;
   }
 
   #noteOf(changed: readonly string[], copies: readonly string[]): readonly string[] {
-    const files = changed.filter((file) => !this.#noted.has(file));
+    const files: string[] = [];
+    for (const file of changed) {
+      if (!this.#noted.has(realPath(file))) files.push(file);
+      this.#noted.add(realPath(file));
+    }
     if (files.length === 0) return copies;
-    for (const file of files) this.#noted.add(file);
+    const advice = this.needsEmptyStore ? ['Keep test data in {data}.', ...IF_NO_STORE] : [IF_HARMLESS];
     return [
       `${shownPaths(files)} changed during the run; {dir} is your directory, not a copy`,
-      ...(files.some((file) => this.files.matters(file)) ? [IF_HARMLESS] : []),
+      ...(files.some((file) => this.files.matters(file)) ? advice : []),
       ...copies,
     ];
   }

@@ -179,6 +179,47 @@ it.each([
   expect(fs.readdirSync(tmpdir())).toEqual([]);
 });
 
+it.each([
+  ['cache/dump.rdb', 'other'],
+  ['logs/app.db', 'olD and longer'],
+  ['store.log', 'ol'],
+  ['data/latest/db', 'other'],
+  ['runs/db', 'other'],
+])('saves %s, whatever its name suggests, if it has lost content', async (name, content) => {
+  write([name], 'old');
+  const backup = backupOf();
+  expect(copiesIn(await told(() => write([name], content), backup))).toEqual(['old']);
+  expect(backup.copyDirectory).toEqual(expect.any(String));
+});
+
+it('saves a log that a later run overwrites, and never one that only grows, however large', async () => {
+  write(['a.log', 'large.log'], 'old');
+  fs.truncateSync(at('large.log'), 65 * 2 ** 20);
+  const backup = backupOf();
+  await told(() => ['a.log', 'large.log'].map((name) => fs.appendFileSync(at(name), 'new')), backup);
+  expect(backup.copyDirectory).toBeUndefined();
+  expect(copiesIn(await told(() => write(['a.log'], ''), backup))).toEqual(['old']);
+});
+
+it('says nothing about a stored run', async () => {
+  const run = '20200101T000000.000Z-a';
+  const store = () => {
+    write([`runs/${run}/result.json`, `runs/suites/${run}/x`], '');
+    fs.symlinkSync(run, at('runs/latest'));
+    throw new Error('failed');
+  };
+  expect(await told(store)).toBe('STOP failed');
+});
+
+it('does not advise mayChange if the workload must start without data', async () => {
+  const backup = Object.assign(backupOf(), { needsEmptyStore: true });
+  const stop = await toldAfterCheck({ request: () => write(['db'], '') }, backup);
+  for (const text of [stop, await told(() => write(['a.json'], ''), backup)]) {
+    expect(text).toMatch(/\{data\}.*must start without data/s);
+    expect(text).not.toContain('mayChange');
+  }
+});
+
 it('says which file was too large to save, and then offers no step to restore', async () => {
   fs.truncateSync(at('a.json'), 65 * 2 ** 20);
   const backup = backupOf();

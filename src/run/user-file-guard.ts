@@ -12,7 +12,7 @@ import { identityOf, WAL_SUFFIX } from '../deployments/user-files/user-files.ts'
 import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
 import { successorFiles } from './opened-stores.ts';
-import { UserFileBackup, UserFileChanged } from './user-file-backup.ts';
+import { IF_NO_STORE, UserFileBackup, UserFileChanged } from './user-file-backup.ts';
 
 /** What each stage may have left in a file. */
 const LEFT_BEHIND = {
@@ -104,13 +104,16 @@ export class UserFileGuard {
             `If the server did, make it ${serverAdvice}`,
           ]
         : [`Make the server ${serverAdvice}`];
+    const ifAllowed = [
+      `If tests may write to ${name}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
+      'faultline does not reset such files, so a later run may find the data of an earlier one.',
+    ];
     return [
       `the run stopped before its load, because your ${noun} ${path.relative('', subject)} ${change}`,
       `That ${noun} may hold real data. {dir} is your directory, not a copy.`,
       LEFT_BEHIND[stage],
       ...advice,
-      `If tests may write to ${name}, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
-      'faultline does not reset such files, so a later run may find the data of an earlier one.',
+      ...(this.#backup.needsEmptyStore ? IF_NO_STORE : ifAllowed),
     ];
   }
 }

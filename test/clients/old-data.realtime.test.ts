@@ -53,7 +53,8 @@ it("stops after the first write to the user's file, but not for a log", async ()
     'db.txt.log': '',
   });
   const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
-  expect(stderr).toMatch(/your file db\.txt has changed.*real data.*\{data\}\/db\.txt.*mayChange/s);
+  expect(stderr).toMatch(/your file db\.txt has changed.*real data.*\{data\}\/db\.txt.*without data/s);
+  expect(stderr).not.toContain('mayChange');
   expect([exitCode, user.read('db.txt')]).toEqual([254, expect.stringMatching(/^\d+ $/)]);
 });
 
@@ -88,6 +89,7 @@ createServer(async (request, response) => {
   const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
   expect(stderr).toContain('your file db.json has changed');
   expect(stderr).toContain(leftBehind);
+  expect(stderr.includes('mayChange')).toBe(client.startsWith('resources'));
   const [first, ...added] = JSON.parse(user.read('db.json'));
   expect([exitCode, first, added.length]).toEqual([254, mine, writes]);
 });

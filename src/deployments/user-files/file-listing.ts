@@ -7,9 +7,10 @@
  */
 import { lstatSync, readdirSync, type Stats } from 'node:fs';
 import path from 'node:path';
+import { isRunName } from '../../core/runs-layout.ts';
 
 export const ENTRIES_MAX = 2000;
-const SKIPPED = /^(node_modules|__pycache__|runs|suites|latest|unstored-run-.*|\d{8}T\d{6}\.\d{3}Z-.*)$/;
+const SKIPPED = /^(node_modules|__pycache__|unstored-run-.*|\d{8}T\d{6}\.\d{3}Z-.*)$/;
 /** The entries that declare a directory to be a cache or a Python environment. */
 const BUILD_MARKERS = [['CACHEDIR.TAG'], ['pyvenv.cfg']] as const;
 /** The user's git may write at any time, and faultline writes to a suite's directory during its runs. */
@@ -144,7 +145,8 @@ export class Listing {
     if (hasMarkers(all, IGNORED_MARKERS)) return;
     // A project may itself be a Python environment.
     const tier = this.#entries.size > 1 && isBuildOutput(all) ? 'built' : parentTier;
-    const names = all.filter((name) => !isSkipped(name));
+    const hasRuns = all.some(isRunName);
+    const names = all.filter((name) => !isSkipped(name) && !(hasRuns && name === 'latest'));
     this.#pending[tier].push({ directory, names, tier, isHidden, crowding: crowding * names.length });
   }
 }

@@ -1,13 +1,18 @@
 /** The user's files that a run can reach: `{dir}`, and the paths beside it that are named or linked. */
-import { fstatSync, realpathSync, type Stats } from 'node:fs';
+import { realpathSync, type Stats } from 'node:fs';
 import path from 'node:path';
 import type { ResolvedTarget } from '../../clients/resolve-target.ts';
 import { globalValue } from '../../clients/template.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { ENTRIES_MAX, isSkipped, Listing, statsOf } from './file-listing.ts';
+import { ownOutputFiles } from './own-output.ts';
 
-/** A log grows just as an append-only database does, so only its name can tell them apart. */
-const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
+/**
+ * A log grows just as an append-only database does, so only its name can tell them apart. The name may spare
+ * a run its stop, but does not decide whether lost content gets a copy.
+ */
+const LOG = /(^|\/)logs?\/|\.(log|out|pid)$/;
+const CACHE = /(^|\/)caches?\/|\.cache$/;
 const GLOBAL_PLACEHOLDER = /\{((?:settings|env)\.[\w-]+)\}/g;
 const NAMED_PATH = /\{dir\}\/([^\s"'\\:;,&|<>{}]+)/g;
 /** A path that has spaces, commas or colons reaches to the end of its text. */
@@ -24,9 +29,9 @@ export class UserFiles {
   /** The paths that the target starts with `{dir}`, and the existing ones that it mentions otherwise. */
   readonly mentioned: readonly string[];
   readonly #named: readonly string[];
-  readonly #ownOutput: readonly string[] = [1, 2].map((fd) => identity(fstatSync(fd)));
   readonly #givenRoots: readonly string[];
   #roots: readonly string[] | undefined;
+  #ownOutput: ReadonlySet<string> | undefined;
 
   /** Undefined unless the target is a target file. */
   static of(spec: Pick<ClusterSpec, 'target' | 'targetPath' | 'settings'>): UserFiles | undefined {
@@ -101,11 +106,21 @@ export class UserFiles {
     const isAllowed = this.allowed.some((each) => contains(each, file) || each === database);
     if (isAllowed || file.endsWith('-shm')) return false;
     const stats = statsOf(file);
-    return stats === undefined || (stats.isFile() && !this.#ownOutput.includes(identity(stats)));
+    return stats === undefined || (stats.isFile() && !this.isOwnOutput(file));
+  }
+
+  /** Whether the file receives what faultline prints. */
+  isOwnOutput(file: string): boolean {
+    this.#ownOutput ??= new Set(ownOutputFiles().map(identity));
+    return this.#ownOutput.has(identityOf(file) ?? '');
+  }
+
+  isLog(file: string): boolean {
+    return LOG.test(path.relative(this.directory, file));
   }
 
   isLogOrCache(file: string): boolean {
-    return LOG_OR_CACHE.test(path.relative(this.directory, file));
+    return this.isLog(file) || CACHE.test(path.relative(this.directory, file));
   }
 
   /**
@@ -156,7 +171,7 @@ export function contains(outer: string, inner: string): boolean {
   return `${inner}/`.startsWith(path.join(outer, '/'));
 }
 
-function commonPath(first: string, others: readonly string[]): string {
+export function commonPath(first: string, others: readonly string[]): string {
   let common = first;
   while (!others.every((each) => contains(common, each))) common = path.dirname(common);
   return common;
