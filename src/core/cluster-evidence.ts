@@ -12,7 +12,7 @@ type StoredField = 'lastWords' | 'heldUp' | 'starved' | 'egress' | 'undecodedLin
 export interface ClusterEvidence {
   /** The facts that the run stores, because its verdict or its warnings depend on them. */
   readonly stored?: { readonly [Field in StoredField]?: RunEvidence[Field] | undefined };
-  /** Set if the run has disk faults, and a simulated server keeps its data out of their reach. */
+  /** Set if the run has disk faults, and a server keeps its data out of their reach. */
   readonly diskReach?: CheckResult | undefined;
   /** Set if the power failures of servers have tested little. An invalid run omits it. */
   readonly unsyncedData?: CheckResult | undefined;

@@ -83,6 +83,8 @@ export interface ClusterSpec {
    * searches upwards from the data directory, as npm and rake do, then finds what it finds in a stored run.
    */
   readonly runsDir?: string | undefined;
+  /** The cluster only checks a client, so a private view also discards its changes under `mayChange`. */
+  readonly isForCheck?: boolean;
   /** Set if further real runs follow this one. */
   readonly series?: RunSeries | undefined;
   /** Receives each line that a node logs, as it comes. */

@@ -63,6 +63,20 @@ describe.skipIf(noNetns)(titled('on netns', noNetns), () => {
     expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/lost/)]);
   });
 
+  it('a store under mayChange gets no record of the check, and a warning under disk faults', async () => {
+    const user = project(`${RUN}${CLIENT}mayChange: [db.txt]`, {
+      'faults.yaml': '- { at: 0.2, fault: power, on: [n1], for: 0.1 }',
+    });
+    const { exitCode, stdout, stderr } = await user.run(
+      `test target.yaml --on netns --schedule faults.yaml ${OPTIONS}`,
+    );
+    expect([exitCode, user.read('db.txt')], stdout + stderr).toEqual([0, expect.stringMatching(/\d/)]);
+    expect(stdout).toContain('warning: the disk faults did not reach db.txt');
+    expect(JSON.parse(user.read('runs/latest/result.json')).warningDetails).toContainEqual(
+      expect.objectContaining({ code: 'files-beyond-disk-faults', data: { files: ['db.txt'] } }),
+    );
+  });
+
   it('tests run in the view of the nodes', async () => {
     const user = project(`${RUN}${TESTS}prepare: ['touch {dir}/made']`, {
       'tests.sh': 'cat made && echo 1 >db.txt',

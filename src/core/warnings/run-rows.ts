@@ -68,6 +68,11 @@ export const RUN_WARNINGS = {
       'the nodes wrote files but never synced one under load, so a power failure can lose what they wrote; ' +
       `${advice}, or use a --workload that reads every write back, such as set`,
   },
+  'files-beyond-disk-faults': {
+    text: ({ files }: { files: readonly string[] }) =>
+      `the disk faults did not reach ${files.join(', ')}, which the run wrote outside {data}; ` +
+      'to test the storage of a server, make it keep its data in {data}',
+  },
   'recovered-by-restart': {
     text: ({ subject, hasSchedule }: About & { hasSchedule: boolean }) =>
       `service ${subject} kept failing its probes with no fault active, and recovered only after a fault ` +

@@ -170,7 +170,8 @@ export class RealCluster implements Cluster {
   evidence(): ClusterEvidence {
     const { heldUp, starved, egress, undecodedLinks } = this;
     const stored = { heldUp, starved, egress, undecodedLinks, lastWords: this.lastWords() };
-    return { stored, unsyncedData: this.unsyncedData(), nodeFacts: this.nodeFacts() };
+    const diskReach = this.#backend.fileView?.diskReach;
+    return { stored, diskReach, unsyncedData: this.unsyncedData(), nodeFacts: this.nodeFacts() };
   }
 
   get starved(): readonly TimeSpan[] {

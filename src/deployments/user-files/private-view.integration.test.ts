@@ -33,9 +33,9 @@ beforeEach(() => {
   };
 });
 
-function open({ mayChange = [], text = '' } = {}) {
+function open({ mayChange = [], text = '', ...others } = {}) {
   const onNote = (note: string) => void notes.push(note);
-  const spec = { runDir: at('runs/1'), onNote, onWarning: onNote };
+  const spec = { runDir: at('runs/1'), onNote, onWarning: onNote, ...others };
   return PrivateView.open(new UserFiles(directory, mayChange, text), spec);
 }
 
@@ -94,6 +94,27 @@ describe.skipIf(!canMount)(`a private view${canMount ? '' : ' (NOT TESTED, it ne
       ['deleted', 'dist/old', 'store/a', 'new/other', 'never'].filter((n) => fs.existsSync(at(n))),
     ).toEqual([]);
     expect(fs.statSync(at('reports/deep/x')).mode & 0o777).toBe(0o600);
+  });
+
+  it.each(['db', '.'])('discards what a check writes under mayChange: [%s]', async (allowed) => {
+    await inView(['printf 1 >>db'], { mayChange: [allowed], isForCheck: true });
+    expect(read('db')).toBe('mine');
+  });
+
+  it.each([
+    [['disk.power-failure'], ['cache/db.json', 'db', 'logs/app.db', 'logs/state']],
+    [['process.kill'], undefined],
+  ])('with the faults %j, warns of the data in %j', async (needs, expected) => {
+    write('logs/state', 'logs/out', 'cache/other');
+    const view = (await open({ mayChange: ['db'], needs }))!;
+    const [program, ...args] = view.wrapper(directory);
+    view.onNodesStarted();
+    const changes = `sleep 0.02; echo 1 >>db; echo {} >cache/db.json; printf 'a\\0' >logs/app.db
+      echo rewritten >logs/state; echo line >>logs/out; echo line >new.log`;
+    execFileSync(program, [...args, 'sh', '-ec', changes]);
+    await view.close();
+    const files = view.diskReach?.warningDetails?.[0]?.data.files as string[] | undefined;
+    expect(files?.toSorted()).toEqual(expected?.map((name) => path.relative('', at(name))));
   });
 
   it('is not made if every file may change', async () => {

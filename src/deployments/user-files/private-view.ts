@@ -6,17 +6,22 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { FaultlineError, messageOf } from '../../core/errors.ts';
 import { oncePerSeries } from '../../core/run-series.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
+import { warning, withWarnings } from '../../core/warnings/warning.ts';
 import { missingPrograms } from '../../runtimes/host-programs.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { isBuildOutput, isSkipped, namesIn, statsOf } from './file-listing.ts';
+import { isText, prefixOf, startsWith } from './file-prefix.ts';
 import { type Mount, OverlayNamespace } from './overlay-namespace.ts';
 import { contains, realPath, shownPaths, type UserFiles, unwatchedLines, WAL_SUFFIX } from './user-files.ts';
 import { writeBack } from './write-back.ts';
 
 /** An SQLite database is complete only with these files. */
 const DATABASE_SUFFIXES = ['', '-wal', '-shm', '-journal'] as const;
+const WARNED_FILES_MAX = 5;
 
-export type ViewSpec = Pick<ClusterSpec, 'runDir' | 'series' | 'onNote' | 'onWarning'>;
+export type ViewSpec = Pick<ClusterSpec, 'runDir' | 'series' | 'isForCheck' | 'onNote' | 'onWarning'> &
+  Partial<Pick<ClusterSpec, 'needs'>>;
 
 export class PrivateView {
   readonly #files: UserFiles;
@@ -24,6 +29,8 @@ export class PrivateView {
   readonly #namespace: OverlayNamespace;
   readonly #sinceMs = Date.now();
   #startedMs = Infinity;
+  /** The files that may hold data and were written after the start. Known once the view is closed. */
+  #written: readonly string[] = [];
 
   private constructor(files: UserFiles, spec: ViewSpec, namespace: OverlayNamespace) {
     this.#files = files;
@@ -35,7 +42,7 @@ export class PrivateView {
   static async open(files: UserFiles | undefined, spec: ViewSpec): Promise<PrivateView | undefined> {
     if (files === undefined) return undefined;
     try {
-      const mounts = mountsFor(files, realPath(spec.runDir));
+      const mounts = mountsFor(files, keptPaths(files, spec), realPath(spec.runDir));
       if (mounts.length === 0) return undefined;
       const missing = missingPrograms(['unshare', 'nsenter', 'mount']);
       if (missing.length > 0) throw new Error(`${missing.join(' and ')} of util-linux must be installed`);
@@ -59,9 +66,22 @@ export class PrivateView {
     this.#startedMs = Date.now();
   }
 
+  /** See `ClusterEvidence.diskReach`. The files may be mere output, so the verdict stands. */
+  get diskReach(): CheckResult | undefined {
+    const hasDiskFaults = this.#spec.needs?.some((each) => each.startsWith('disk.'));
+    if (!hasDiskFaults || this.#written.length === 0) return undefined;
+    const files = this.#written.slice(0, WARNED_FILES_MAX).map((file) => path.relative('', file));
+    const summary = `no disk fault reaches ${shownPaths(this.#written)}`;
+    return withWarnings<CheckResult>({ checker: 'disk-reach', valid: true, summary, anomalies: [] }, [
+      warning('files-beyond-disk-faults', { files }),
+    ]);
+  }
+
   /** Call when the programs have exited. */
   async close(): Promise<void> {
     try {
+      // A file that has been written back can no longer be compared with its earlier content.
+      this.#written = this.#writtenData();
       this.#writeAllowedFiles();
       await this.#noteDiscardedFiles();
     } finally {
@@ -72,7 +92,7 @@ export class PrivateView {
   /** A mount of the real path would keep a program from creating, renaming or deleting it. */
   #writeAllowedFiles(): void {
     const { root, changes } = this.#namespace;
-    const paths = [...new Set(this.#files.allowed.map(realPath))]
+    const paths = keptPaths(this.#files, this.#spec)
       .flatMap((each) => DATABASE_SUFFIXES.map((suffix) => each + suffix))
       .filter((each) => changes.some(({ directory }) => contains(directory, each)));
     try {
@@ -87,17 +107,31 @@ export class PrivateView {
     const files = this.#files;
     if (onNote === undefined) return;
     const real = realPath(files.directory);
-    const written = this.#namespace.changes
-      .flatMap(({ directory, upper }) => this.#writtenFiles(directory, upper))
-      .map((file) => (contains(real, file) ? path.join(files.directory, path.relative(real, file)) : file))
-      .filter((file) => files.matters(file) && !files.isLogOrCache(file))
-      .map((file) => file.replace(WAL_SUFFIX, ''));
+    const written = this.#written.filter((file) => files.matters(file));
     if (written.length === 0) return;
     const lines = [
-      `the run wrote to a private copy of ${shownPaths([...new Set(written)])}; your own files are unchanged`,
+      `the run wrote to a private copy of ${shownPaths(written)}; your own files are unchanged`,
       'Disk faults and wipes reach only {data}, so keep the data of a server there. To keep an output, list it under "mayChange".',
     ];
     await oncePerSeries(series, ['discarded files', real], async () => onNote(lines.join('\n')));
+  }
+
+  #writtenData(): string[] {
+    const { directory: given } = this.#files;
+    const real = realPath(given);
+    const asGiven = (file: string): string =>
+      contains(real, file) ? path.join(given, path.relative(real, file)) : file;
+    const written = this.#namespace.changes
+      .flatMap(({ directory, upper }) => this.#writtenFiles(directory, upper))
+      .filter((file) => !file.endsWith('-shm') && !(this.#files.isLog(asGiven(file)) && this.#gotLines(file)))
+      .map((file) => asGiven(file).replace(WAL_SUFFIX, ''));
+    return [...new Set(written)];
+  }
+
+  /** Whether the run has only appended text to the file, which tells `logs/app.txt` from `logs/app.db`. */
+  #gotLines(file: string): boolean {
+    const [viewed, size] = [this.#namespace.root + file, statsOf(file)?.size];
+    return isText(viewed) && (size === undefined || startsWith(viewed, prefixOf(file, size)));
   }
 
   #writtenFiles(directory: string, upper: string): string[] {
@@ -111,9 +145,13 @@ export class PrivateView {
   }
 }
 
+/** The real paths whose changes outlast the view. The records of a check must not reach the run after it. */
+function keptPaths(files: UserFiles, { isForCheck }: ViewSpec): string[] {
+  return isForCheck ? [] : [...new Set(files.allowed.map(realPath))];
+}
+
 /** Empty if every file may change. */
-function mountsFor(files: UserFiles, runDir: string): Mount[] {
-  const allowed = files.allowed.map(realPath);
+function mountsFor(files: UserFiles, allowed: readonly string[], runDir: string): Mount[] {
   const isWritten = (each: string): boolean => [runDir, ...allowed].some((outer) => contains(outer, each));
   // An archive is unpacked into the run's directory.
   const roots = files.roots.filter((root) => root !== files.directory || !statsOf(realPath(root))?.isFile());

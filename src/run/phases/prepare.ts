@@ -94,6 +94,7 @@ export async function withCheckRequest<T>(
     calm.deployment.start({
       ...clusterSpec(scenario, calm, userErrors),
       ...(options.recorder?.dir && { runsDir: path.dirname(options.recorder.dir) }),
+      isForCheck: true,
       series,
       signal,
       onPhase: (doing) => options.onPhase?.(`checking the client: ${doing}`),
