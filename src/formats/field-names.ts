@@ -34,6 +34,7 @@ const UNNAMED_FIELDS = [
   'ttl',
   'revision',
   'removed',
+  'unacknowledged',
   'transaction',
   'run',
 ] as const;

@@ -10,6 +10,7 @@ import { EXPECTED, missingField, REPLACEMENT } from './field-names.ts';
 import { observes } from './mapping/data-columns.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import { isBlank } from './mapping/profile.ts';
+import { codeOf } from './mapping/refusals.ts';
 import { ADD_RESULT, isCounterStep, WRITE_RESULT } from './mapping/result-conventions.ts';
 import { flagOf, isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
 import type { Cell, Outcomes } from './outcomes.ts';
@@ -90,10 +91,17 @@ export class Operations {
     return restated;
   }
 
-  /** Applies a previous value, a revision or a TTL to a response. */
+  /** Applies a missing acknowledgement, a previous value, a revision or a TTL to a response. */
   #qualified(record: OpFields, request: Request, response: Response): Response {
     const mapping = this.#mapping;
     if (response.type !== 'ok') return response;
+    const [mark] = mapping.columns.unacknowledged;
+    if (
+      mark !== undefined &&
+      !observes(request) &&
+      mapping.unacknowledgedCodes.includes(codeOf(mark.in(record)))
+    )
+      return { type: 'info', result: request.argument, error: 'unacknowledged' };
     if (this.#hasSwaps && isOverwrite(request.kind)) {
       if (mapping.shape === 'events' && request.key === undefined && Array.isArray(request.argument))
         throw new LineError('previous values cannot be checked if the written value may hold a key');
@@ -324,7 +332,9 @@ export class Operations {
     if (kind === 'range') output ??= mapping.columns.output.at(-1)?.in(record);
     if (kind === 'cas' && mapping.shape === 'events' && (typeof value === 'boolean' || falseFlagOf(value)))
       output ??= value === true;
-    if (output === undefined || (mapping.isGiven('output') && kind !== 'cas'))
+    // In the column that the user has named, only an error with its message is not a result.
+    const isError = typeof output === 'string' && /^err(or)?\b./i.test(output);
+    if (output === undefined || (mapping.isGiven('output') && kind !== 'cas' && !isError))
       return { returned: output, cells };
     const path = mapping.path('output');
     const hasValue = !isBlank(value) && typeof value !== 'boolean' && value !== output;

@@ -93,6 +93,8 @@ export class Outcomes {
   readonly #unclear = new Map<string, UnclearWord>();
   /** The first cell with each word that is no known outcome. One error lists them all. */
   readonly #unknown = new Map<string, { readonly cell: Cell; readonly line: number }>();
+  /** The unknown words of the reads and of the other calls, with their counts. */
+  readonly #unknownCounts = { reads: new Map<string, number>(), updates: new Map<string, number>() };
   #conflict: Question | undefined;
   /** Operations that pass as `ok` only because nothing says otherwise. */
   #unstated = 0;
@@ -321,9 +323,10 @@ export class Outcomes {
       if (role === 'status' || role === 'code') {
         if (!isBlank(value) && this.#meaningOf(f, cell) === undefined) {
           if (cell.isType && this.#mapping.shape !== 'calls') throw unknownEventType(cell);
-          this.#addUnknown(cell);
+          this.#addUnknown(f, cell);
         }
-      } else if (role === 'success' && !isBlank(value) && flagOf(value) === undefined) this.#addUnknown(cell);
+      } else if (role === 'success' && !isBlank(value) && flagOf(value) === undefined)
+        this.#addUnknown(f, cell);
       if (isStated) continue;
       if (isBlank(value) && cell.isType) column.blankLine ??= this.#line();
       if (role !== undefined) continue;
@@ -336,8 +339,10 @@ export class Outcomes {
     }
   }
 
-  #addUnknown(cell: Cell): void {
+  #addUnknown(f: unknown, cell: Cell): void {
     const word = String(cell.value);
+    const counts = this.#unknownCounts[isRead(f) ? 'reads' : 'updates'];
+    counts.set(word, (counts.get(word) ?? 0) + 1);
     if (!this.#unknown.has(word)) this.#unknown.set(word, { cell, line: this.#line() });
     if (this.#unknown.size >= UNKNOWN_WORDS_MAX) this.rejectUnknownWords();
   }
@@ -350,18 +355,28 @@ export class Outcomes {
     const words = [...this.#unknown.keys()];
     const others = words.length > 1 ? ` (also unknown: ${quotedNames(words.slice(1))})` : '';
     // Only `info` can cause no false alarm, but it leaves nothing to check if no other word says `ok`.
-    const [safest, other] = this.#column(first.cell).saysOk
-      ? (['info', 'ok'] as const)
-      : (['ok', 'info'] as const);
+    const successes = this.#column(first.cell).saysOk ? [] : this.#usualWords();
     const outcomes = Object.fromEntries(
-      words.map((word) => [/[,=]/.test(word) ? wordOf(word) : word, safest]),
+      words.map(
+        (word) =>
+          [/[,=]/.test(word) ? wordOf(word) : word, successes.includes(word) ? 'ok' : 'info'] as const,
+      ),
     );
     const ignoreFields = [...new Set(all.map(({ cell }) => cell.path))];
-    const choice = `pass ${asFlags({ outcomes })} (or =fail, =${other}, =absent), or ${asFlags({ ignoreFields })}`;
+    const choice = `pass ${asFlags({ outcomes })} (each may be ok, fail, info or absent), or ${asFlags({ ignoreFields })}`;
     throw new EarlierLineError(
       `${described(first.cell)}, which is not a known outcome${others}; ${choice}`,
       first.line,
     );
+  }
+
+  /** The most frequent unknown word of reads, and that of updates if they never have the former. */
+  #usualWords(): (string | undefined)[] {
+    const { reads, updates } = this.#unknownCounts;
+    const [ofReads, ofUpdates] = [reads, updates].map(
+      (counts) => [...counts].sort((a, b) => b[1] - a[1])[0]?.[0],
+    );
+    return updates.has(ofReads!) ? [ofReads] : [ofReads, ofUpdates];
   }
 
   #countError(f: unknown, error: unknown): void {

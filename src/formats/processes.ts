@@ -119,7 +119,8 @@ export class Processes {
     if (this.#origins.size === 0) return [];
     const pairs = [...this.#origins].slice(0, NAMES_SHOWN_MAX).map(([id, origin]) => `${origin} as ${id}`);
     return [
-      'a process whose previous call may still be running continues under a new number: ' +
+      'if a client starts a call while its previous one may still be running, the order of those calls is ' +
+        'not checked, and the client continues under a new number: ' +
         `${pairs.join(', ')}${this.#origins.size > NAMES_SHOWN_MAX ? ', …' : ''}`,
     ];
   }

@@ -25,7 +25,7 @@ import { type Clients, Processes } from './processes.ts';
 import { withKeysInValues } from './ranges.ts';
 import { SkippedLines } from './skipped-lines.ts';
 import { inTimeOrder, pipeliningClients, separateFiles } from './time-order.ts';
-import { type Durations, isOpenEnd, numericTime, rescale, Times, unitNs } from './times.ts';
+import { type Durations, isOpenEnd, numericTime, rescale, spanNs, Times, unitNs } from './times.ts';
 import { type StatementSource, Transactions } from './transactions.ts';
 import {
   argumentOf,
@@ -525,7 +525,7 @@ export class Records implements RecordSink {
       const duration = mapping.get('duration', record);
       if ((isBlank(duration) || duration === -1) && anchor === 'start') return [time, undefined];
       const { unit, slack } = mapping.durationScale;
-      const length = (numericTime(duration) ?? Number.NaN) * unit;
+      const length = (spanNs(duration) ?? numericTime(duration) ?? Number.NaN) * unit;
       if (!Number.isFinite(length))
         throw new LineError(
           `"duration" is ${excerpt(JSON.stringify(duration ?? null))}; it must be a number from 0`,

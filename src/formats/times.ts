@@ -21,6 +21,14 @@ export type Durations = 'known' | 'unit-unknown' | 'absent';
 const DECIMAL = /^\d+(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
 const ISO = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|UTC|[-+]\d\d:?\d\d)?$/;
 const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d):([0-5]\d)(?:[.,](\d+))?$/;
+/** Spreadsheets write `3:45:16 PM`, `1/4/2027 15:45`, `04.01.2027 15:45`, and `45:16.1` without an hour. */
+const TWELVE_HOURS = /(?<![\d:])(0?[1-9]|1[0-2])(:[\d:.,]+)\s?([AP])M$/i;
+const LOCAL_DATE = /^(\d{1,4})([/.])(\d\d?)\2(\d{1,4}),? (\d\d?)(:\d\d)(:[\d.,]+)?$/;
+const MINUTES = /^[0-5]\d:[0-5]\d[.,]\d+$/;
+/** Within these spans, it does not matter that a time leaves its hour open, or the order of day and month. */
+const MINUTES_SPAN_NS = 1800e9;
+const LOCAL_DATE_SPAN_NS = 7 * 86_400e9;
+const SPAN_PART = /(\d+(?:\.\d+)?) ?(ns|[uµμ]s|ms|s|m|h)/g;
 const DAY_NS = 86_400e9;
 const INTEGER = /^\d+$/;
 /** Times are exact within this distance of the first one: 52 days in nanoseconds. */
@@ -39,9 +47,39 @@ export interface TimeScale {
   readonly isShifted?: boolean;
 }
 
+function in24Hours(text: string): string {
+  if (!text.endsWith('M') && !text.endsWith('m')) return text;
+  return text.replace(
+    TWELVE_HOURS,
+    (_, hour, rest, half) => `${(hour % 12) + (/p/i.test(half) ? 12 : 0)}${rest}`,
+  );
+}
+
+/** A spreadsheet's time as an ISO 8601 time or a clock time. Any other text is returned as it is. */
+function standardTime(written: string): string {
+  const text = in24Hours(written);
+  if (MINUTES.test(text)) return `00:${text}`;
+  const [, a, separator, b, c, hour, minutes, seconds = ':00'] = LOCAL_DATE.exec(text) ?? [];
+  if (a === undefined) return text;
+  const isDayFirst = separator === '.' || Number(a) > 12;
+  const [year, month, day] = a.length === 4 ? [a, b, c] : isDayFirst ? [c, b, a] : [c, a, b];
+  const [mm, dd, hh] = [month, day, hour].map((each) => each!.padStart(2, '0'));
+  return `${year!.padStart(4, '20')}-${mm}-${dd}T${hh}${minutes}${seconds}`;
+}
+
+/** Nanoseconds for a span with its unit, such as `2.5ms` or `1m3s`; undefined for any other value. */
+export function spanNs(value: unknown): number | undefined {
+  if (typeof value !== 'string' || value === '' || value.replace(SPAN_PART, '') !== '') return undefined;
+  const nsOf = (unit: string) => ({ m: 60e9, h: 3600e9 })[unit] ?? (UNITS[unit as TimeUnit] ?? UNITS.us).ns;
+  return [...value.matchAll(SPAN_PART)].reduce(
+    (sum, [, count, unit]) => sum + Number(count) * nsOf(unit!),
+    0,
+  );
+}
+
 /** The hour of a clock time such as `10:00:01.250`; undefined for any other value. */
 export function clockHour(value: unknown): number | undefined {
-  const hour = typeof value === 'string' ? CLOCK.exec(value)?.[1] : undefined;
+  const hour = typeof value === 'string' ? CLOCK.exec(in24Hours(value))?.[1] : undefined;
   return hour === undefined ? undefined : Number(hour);
 }
 
@@ -49,7 +87,8 @@ export function clockHour(value: unknown): number | undefined {
  * Nanoseconds since 1970 for an ISO 8601 time, which is UTC if it has no zone, or since midnight for a clock
  * time.
  */
-export function isoTimeNs(text: string): bigint | undefined {
+export function isoTimeNs(written: string): bigint | undefined {
+  const text = standardTime(written);
   if (CLOCK.test(text)) return isoTimeNs(`1970-01-01T${text[1] === ':' ? '0' : ''}${text}`);
   const [, date, clock, fraction = '', zone = 'Z'] = ISO.exec(text) ?? [];
   const ms = Date.parse(`${date}T${clock}${zone === 'UTC' ? 'Z' : zone}`);
@@ -117,7 +156,16 @@ export class Times {
     if (!Number.isInteger(number)) this.#hasFractions = true;
     const offset = this.#sinceOrigin(typeof exact === 'bigint' ? exact : number);
     this.include(offset);
+    if (!isNumber) this.#checkSpan(field, time as string);
     return offset;
+  }
+
+  #checkSpan(field: string, time: string): void {
+    const span = this.#max - this.#min;
+    if (span > MINUTES_SPAN_NS && MINUTES.test(time))
+      throw badTime(field, time, 'a time with its hour, because the run may have passed a full hour');
+    if (span > LOCAL_DATE_SPAN_NS && /^\d\d?\//.test(time))
+      throw badTime(field, time, 'an ISO 8601 time, because its day and its month may be swapped');
   }
 
   #sinceOrigin(time: number | bigint): number {

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { wordsOf } from '../../src/core/escaping/shell-word.ts';
+import { scaled } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const csv = (...rows: string[]) => `${rows.join('\n')}\n`;
@@ -68,6 +69,43 @@ describe('times', () => {
   ])('of a clock are read: %j', async (times, valid) => {
     expect(await verdict(staleRead(...times))).toBe(valid);
     expect(await verdict(named(staleRead(...times)))).toBe(valid);
+  });
+
+  it.each([
+    ['11:59:58 AM', '11:59:59.5 AM', '12:00:00 PM', '12:00:01 PM', '1:00:00 PM', '1:00:01 PM'],
+    ['11:59:58 pm', '11:59:59.5 pm', '12:00:00 am', '12:00:01 am', '12:00:02 am', '12:00:03 am'],
+    ['1/31/27 11:58 PM', '1/31/27 11:59 PM', '2/1/27 0:00', '2/1/27 0:01', '2/1/27 0:02', '2/1/27 0:03'],
+    [1, 2, 3, 4, 5, 6].map((day) => `0${day}.03.2027 10:00:00`),
+    ['09:58.5', '09:59.5', '10:00.0', '10:00.1', '10:00.2', '10:00.3'],
+  ])('of a spreadsheet are read: %s', async (a, b, c, d, e, f) => {
+    expect(await verdict(named(staleRead(`${a},${b}`, `${c},${d}`, `${e},${f}`)))).toBe(false);
+    expect(await verdict(named(staleRead(`${a},${b}`, `${c},${f}`, `${d},${e}`)))).toBe(true);
+  });
+
+  it('of a spreadsheet are rejected if they leave the order open', async () => {
+    const instants = (...times: string[]) => named(staleRead(...times.map((time) => `${time},${time}`)));
+    expect(await verdict(instants('59:58.0', '59:59.0', '00:01.0'))).toContain('with its hour');
+    const days = ['11', '12', '13'].map((day) => `${day}/04/2027 10:00`);
+    expect(await verdict(instants(...days))).toContain('may be swapped');
+  });
+
+  it('in whole seconds widen the calls, but do not hide the order of a client', async () => {
+    const history = (...rows: string[]) =>
+      csv('client,op,value,ts,took_ms', ...rows.map((row, i) => `${row},1800000000,${1.5 + i}`));
+    await expectChoice(history('0,write,1', '1,read,2', '2,write,2'), 'took_ms --sequential no', true);
+    expect(await verdict(history('0,write,1', '0,write,2', '0,read,1', '1,read,2'))).toBe(false);
+  });
+
+  it('may have durations with units in their cells', async () => {
+    const history = (took: string) =>
+      csv(
+        'client,op,value,ts,took',
+        '0,write,1,1800000000.1,80µs',
+        `1,write,2,1800000000.5,${took}`,
+        '2,read,1,1800000002.5,1.5ms',
+      );
+    expect(await verdict(history('900ms'), '--fields start=ts,duration=took')).toBe(false);
+    expect(await verdict(history('1m2.5s'), '--fields start=ts,duration=took')).toBe(true);
   });
 
   it('of a clock pass midnight late in a file of events', async () => {
@@ -204,6 +242,145 @@ describe('one record for each statement', () => {
   });
 });
 
+describe('a transaction id', () => {
+  const lostUpdate = (first: number, second: number) => [
+    `${first},get,p,1`,
+    `${second},get,p,1`,
+    `${first},put,p,8`,
+    `${second},put,p,9`,
+  ];
+  const timed = (header: string, rows: string[]) =>
+    csv(`${header},op,key,value,start,end`, ...rows.map((row, i) => `${row},${2 * i},${2 * i + 1}`));
+
+  it('is found if all threads have one process, or if each client has one transaction', async () => {
+    const rows = ['5,put,p,1', ...lostUpdate(7, 6)];
+    await expectChoice(
+      timed(
+        'pid,unit',
+        rows.map((row) => `99,${row}`),
+      ),
+      'transaction=unit',
+      false,
+    );
+    await expectChoice(
+      timed(
+        'pid,unit',
+        rows.map((row) => `1${row[0]},${row}`),
+      ),
+      'transaction=unit',
+      false,
+    );
+  });
+
+  it.each([
+    ['single writes', (i: number) => 100 + i, 1100, 0],
+    ['one transaction', () => 100, 1100, 1100],
+    ['many writes', (i: number) => 100 + i, 9990, 0],
+  ])('is found after a load of %s', async (_, idOf, loaded, verified) => {
+    const load = Array.from({ length: loaded }, (_, i) => `0,${idOf(i)},put,${i === 0 ? 'p' : `q${i}`},1`);
+    const checks = Array.from({ length: verified }, (_, i) => `0,${50_000 + i},get,q1,1`);
+    const rows = [...load, ...lostUpdate(1, 2).map((row) => `${row[0]},${row}`), ...checks];
+    await expectChoice(timed('client,unit', rows), 'transaction=unit', false);
+  });
+});
+
+describe('a column that marks refused writes', () => {
+  const history = (marks: unknown[], more = {}) =>
+    inTurn(
+      ...[
+        ['put', 1],
+        ['put', 2],
+        ['get', 1],
+        ['put', 3],
+        ['put', 4],
+        ['get', 3],
+        ['put', 5],
+        ['get', 5],
+      ].map(([op, value], i) => ({ op, value, ...more, z: marks[i] })),
+    );
+
+  it.each([
+    [[0, 9, 0, 0, 14, 0, 0, 0], 'z:9+14'],
+    [[2, 0, 0, 3, 0, 0, 3, 0], 'z:0'],
+    [['00000', '40P01', '00000', '00000', '40P01', '00000', '00000', '00000'], 'z:40P01'],
+    [[null, 1, null, null, 1], 'z:1'],
+    [[1, null, null, 1, null, null, 1], 'z:'],
+  ])('is found by the writes that no read returns: %j', async (marks, field) => {
+    await expectChoice(history(marks), `unacknowledged=${field}`, true);
+    await expectChoice(history(marks, { status: 'ok' }), `unacknowledged=${field}`, true);
+  });
+
+  it.each([
+    ['marks only one of the lost writes', [0, 9, 0, 0, 0, 0, 0, 0]],
+    ['also marks a read with a result', [0, 9, 0, 0, 9, 9, 0, 0]],
+    ['has a new value in each row', [11, 12, 13, 14, 15, 16, 17, 18]],
+  ])('is no excuse if it %s', async (_, marks) => {
+    expect(await verdict(history(marks))).toBe(false);
+  });
+
+  it('needs its values in the option', async () => {
+    expect(await verdict(history([0, 9]), '--fields unacknowledged=z')).toContain('as in code:3+14');
+  });
+
+  it('gets advice that takes only its usual value as success, if it is a status', async () => {
+    const text = history([7, 1, 7, 7, 1, 7, 7, 7]).replaceAll('"z"', '"status"');
+    expect(await verdict(text)).toContain('--outcomes 1=info,7=ok');
+    expect(await verdict(text, '--outcomes 7=ok,1=info')).toBe(true);
+  });
+
+  it('may hold the results of the reads too', async () => {
+    const replies = (refusal: string, last: string) =>
+      inTurn(
+        { op: 'put', value: 'a', said: 'OK' },
+        { op: 'put', value: 'b', said: 'OK' },
+        { op: 'put', value: 'c', said: refusal },
+        { op: 'get', said: 'ERR loading' },
+        { op: 'get', said: last },
+      );
+    for (const options of ['', '--fields output=said']) {
+      expect(await verdict(replies('ERR no space', 'b'), options)).toBe(true);
+      expect(await verdict(replies('ERR no space', 'a'), options)).toBe(false);
+    }
+    await expectChoice(replies('READONLY', 'b'), 'unacknowledged=said:READONLY', true);
+  });
+});
+
+describe('a part of the key', () => {
+  const history = (cells: unknown[]) =>
+    inTurn(
+      ...[
+        ['put', 1],
+        ['put', 2],
+        ['get', 1],
+        ['put', 3],
+        ['get', 2],
+        ['get', 3],
+      ].map(([op, value], i) => ({
+        op,
+        value,
+        z: cells[i],
+      })),
+    );
+
+  it('is found by the reads that it explains', async () => {
+    await expectChoice(history(['p', 'q', 'p', 'p', 'q', 'p']), 'key=key+z', true);
+    await expectChoice(history([4, 5, 4, 4, 5, 4]), 'key=key+z', true);
+  });
+
+  it('is not the revision of a value', async () => {
+    expect(await verdict(history([7, 8, 7, 9, 8, 9]))).toBe(false);
+  });
+
+  it('is not the client, and nor is a run', async () => {
+    const rows = ['p,put,1,10', 'p,get,1,30', 'q,put,2,20', 'q,get,2,40'].map((row) =>
+      row.replace(/\d+$/, (time) => `${1.8e12 + Number(time)},k,0,${row.length}`),
+    );
+    const { alternatives, notes } = await check(csv('who,op,value,ts,key,a,b', ...rows));
+    expect(alternatives.map(({ valid }) => valid)).toEqual([false]);
+    expect(notes.join()).toContain('--fields duration=b');
+  });
+});
+
 describe('several runs in one file', () => {
   const trials = (last: string) =>
     csv(
@@ -235,6 +412,17 @@ describe('several runs in one file', () => {
       '1,read,1,19,22,B',
     ];
     await expectChoice(csv('client,op,value,start,end,trial', ...rows), '--fields run=trial', false);
+  });
+
+  it('may be sorted by times that restart', async () => {
+    const run = (trial: string, [first, second]: number[], delay: number) =>
+      [`0,write,${first}`, `1,read,${first}`, `0,write,${second}`, `1,read,${second}`].map((row, i) => ({
+        row: `${row},${10 * i + delay},${10 * i + delay + 5},${trial}`,
+        start: 10 * i + delay,
+      }));
+    const rows = [...run('A', [1, 2], 0), ...run('B', [2, 1], 2)].sort((a, b) => a.start - b.start);
+    const text = csv('client,op,value,start,end,trial', ...rows.map(({ row }) => row));
+    await expectChoice(text, '--fields run=trial', true);
   });
 
   it('are read as events whose times restart', async () => {
@@ -533,6 +721,6 @@ describe('a file with unrelated columns', () => {
         expect(valid, error?.message ?? reasons[0]).toBe(!hasDefect);
       },
     );
-    await fc.assert(keepsVerdict, { seed: 1, numRuns: 60, endOnFailure: true });
+    await fc.assert(keepsVerdict, { seed: 1, numRuns: scaled(60, 1500), endOnFailure: true });
   });
 });

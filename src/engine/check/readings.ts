@@ -45,7 +45,7 @@ export async function checkReadings(
 ): Promise<CheckedReading> {
   const candidates = subjects.flatMap((subject) => candidatesOf(subject, request));
   if (candidates.length === 1) return checked(candidates[0]!, context);
-  const all = await checkable(candidates, withoutNotes(context));
+  const all = withoutVacuous(await checkable(candidates, withoutNotes(context)));
   if (all.length === 0) return checked(candidates[0]!, context);
   const isUnconfirmed = all.some(({ subject, found }) => found.valid === true && subject.unconfirmed);
   const agree = !isUnconfirmed && all.every((each) => outcomeOf(each) === outcomeOf(all[0]!));
@@ -61,6 +61,13 @@ export async function checkReadings(
     context.observer.note(note);
   if (agree) return { subject: { ...subject, notes }, found };
   return { subject, found: disputed({ faults: found.faults }, disagreement(all)) };
+}
+
+/** Times that order nothing do not excuse an anomaly that the order of each client's own calls shows. */
+function withoutVacuous<Reading extends CheckedReading>(all: readonly Reading[]): readonly Reading[] {
+  const untimed = all.filter(({ subject }) => !subject.realtime);
+  if (untimed.length === 0 || untimed.some(({ found }) => found.valid !== false)) return all;
+  return all.filter(({ subject, found }) => !(subject.unconfirmed && found.valid === true));
 }
 
 /** An option that decides one unknown reading is advice only if it decides the others in the same way. */
@@ -120,7 +127,8 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   let own = await (runs === undefined
     ? checkedHistory(candidate, context)
     : checkedRuns(candidate, runs, context));
-  for (const { question, flags, readings } of own.found.valid === true ? [] : deferred) {
+  const flags = [...new Set(deferred.map((each) => each.flags))].join(' ');
+  for (const { question, readings } of own.found.valid === true ? [] : deferred) {
     const candidates = readings().map((subject) => ({ ...candidate, subject, choice: subject.choice ?? '' }));
     const others = await checkable(candidates, withoutNotes(context));
     const valid = others.find(({ found }) => found.valid === true);

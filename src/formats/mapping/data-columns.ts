@@ -9,10 +9,14 @@ import { isRead } from '../vocabulary.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { asFlags, ignoring, type Question, whichColumn } from './question.ts';
+import { byStart, groupedBy, rowsOf } from './rows.ts';
 
 const SCOPE = /^(table|bucket|namespace|collection|database|db|keyspace|tenant)(_?(id|name))?$/i;
 const OBJECT =
   /^((account|object|item|doc|document|row|var|variable|resource)(_?(id|name))?|id|path|ur[li])$/i;
+
+/** This many reads that fit a column are no accident. */
+const READS_MIN = 12;
 
 const STORES: readonly unknown[] = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
@@ -186,6 +190,21 @@ export function releaseResponseIds({ mapping, calls }: Draft): undefined {
   if (areIds && calls.filter(observes).some(hasResult)) mapping.columns.output = [];
 }
 
+/** A column of raw replies has `OK` or an error for each write, and for each read the value that it saw. */
+export function bindReplies(draft: Draft): Question | undefined {
+  const { mapping, calls } = draft;
+  const responses = calls.filter(observes).flatMap(({ response }) => (response ? [response] : []));
+  if (!draft.lacks('output') || responses.some((each) => !isBlank(resultIn(draft, each)))) return undefined;
+  const writes = calls.filter(stores);
+  const written = new Set(writes.map(({ request }) => valueId(mapping.get('value', request))));
+  const isData = (cell: unknown) =>
+    !isBlank(cell) && written.has(valueId(cell)) && !meaningOfWord(wordOf(cell));
+  const isReply = (column: Column) =>
+    writes.some(({ response = {} }) => meaningOfWord(wordOf(column.in(response))) === 'ok') &&
+    responses.some((each) => isData(column.in(each)));
+  return draft.bindOne('output', [...draft.spare(), ...mapping.columns.unacknowledged].filter(isReply));
+}
+
 /** Finds the result of reads, if none has one. */
 export function bindResult(draft: Draft): Question | undefined {
   const { mapping, calls } = draft;
@@ -280,7 +299,7 @@ export function askAboutKey(draft: Draft): Question | undefined {
       return sources ? [sources.some((write) => cell(write) === cell(read))] : [];
     });
     // Where values repeat, every column agrees, unless the latest write is compared.
-    const isSpecific = writers.size > writes.length / 2 || predictsReads(draft, calls, column);
+    const isSpecific = writers.size > writes.length / 2 || predictedReads(draft, calls, column) > 0;
     return OBJECT.test(column.name) || (agreements.length > 0 && !agreements.includes(false) && isSpecific);
   });
   if (candidates.length === 0) return undefined;
@@ -295,21 +314,61 @@ export function askAboutKey(draft: Draft): Question | undefined {
 }
 
 /**
- * Whether more reads return the latest write with their value in the column than the latest of all writes.
+ * A put of 1 to the field `a` of a key, a put of 2 to its field `b`, and a get of 1 from `a` look like a
+ * stale read, unless the field is part of the key. Splitting a key can only hide anomalies, so the question
+ * waits until one is found.
  */
-function predictsReads(draft: Draft, calls: readonly SampledCall[], column: Column): boolean {
-  const latestByCell = new Map<unknown, unknown>();
-  let latest: unknown;
+export function askAboutSubkeys(draft: Draft): undefined {
+  const { mapping } = draft;
+  if (!mapping.has('key') || mapping.isGiven('key')) return;
+  const calls = byStart(rowsOf(draft, draft.consecutiveCalls));
+  const writes = calls.filter(stores);
+  const keyOf = ({ request }: SampledCall) => valueId(mapping.get('key', request));
+  const writers = groupedBy(writes, (each) => valueId([keyOf(each), mapping.get('value', each.request)]));
+  const sourcesOf = (read: SampledCall) =>
+    writers.get(valueId([keyOf(read), resultIn(draft, read.response ?? {})]));
+  const reads = calls.filter((call) => observes(call) && sourcesOf(call));
+  const candidates = draft.spare().filter((column) => {
+    const cell = ({ request }: SampledCall) => column.in(request);
+    const hasCells = calls.every((call) => ['number', 'string'].includes(typeof cell(call)));
+    const fitting = hasCells
+      ? reads.filter((read) => sourcesOf(read)!.some((each) => cell(each) === cell(read)))
+      : [];
+    // Where values repeat, the sample may lack the write that some read saw.
+    if (fitting.length < reads.length * 0.9 || new Set(fitting.map(cell)).size < 2) return false;
+    // A revision fits every read too, and is new for each write of a key.
+    const isRewritten = groupedBy(writes, (each) => valueId([keyOf(each), cell(each)])).size < writes.length;
+    const mayBeRevision =
+      !isRewritten && (typeof cell(reads[0]!) === 'number' || new Set(writes.map(cell)).size > READS_MIN);
+    // A client that reads only its own writes may well have missed those of the others.
+    const mayBeClient =
+      !mapping.has('process') && mapping.paths('time', 'start').length > 0 && reads.length < READS_MIN;
+    return !mayBeRevision && !mayBeClient && predictedReads(draft, calls, column) > reads.length / 10;
+  });
+  if (candidates.length === 0) return;
+  mapping.deferredQuestions.push({
+    message: `${quotedNames(candidates.map(({ path }) => path))} may be a part of the key`,
+    line: draft.line(),
+    answers: [
+      ...candidates.map(({ path }) => ({ options: { fields: { key: `${mapping.path('key')}+${path}` } } })),
+      ignoring(candidates),
+    ],
+  });
+}
+
+/** How many more reads return the latest write to their key if only writes with their cell count. */
+function predictedReads(draft: Draft, calls: readonly SampledCall[], column: Column): number {
+  const latest = new Map<string, unknown>();
   let advantage = 0;
   for (const call of calls) {
-    const cell = column.in(call.request);
-    if (stores(call)) {
-      latest = draft.mapping.get('value', call.request);
-      latestByCell.set(cell, latest);
-    } else if (observes(call) && call.response !== undefined) {
+    const key = draft.mapping.get('key', call.request);
+    const [whole, part] = [valueId([key]), valueId([key, column.in(call.request)])];
+    if (stores(call))
+      for (const id of [whole, part]) latest.set(id, draft.mapping.get('value', call.request));
+    else if (observes(call) && call.response !== undefined) {
       const result = resultIn(draft, call.response) ?? undefined;
-      advantage += Number(result === latestByCell.get(cell)) - Number(result === latest);
+      advantage += Number(result === latest.get(part)) - Number(result === latest.get(whole));
     }
   }
-  return advantage > 0;
+  return advantage;
 }

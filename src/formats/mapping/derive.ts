@@ -8,8 +8,10 @@ import type { MappingOptions } from '../read-options.ts';
 import { isWallTime } from '../times.ts';
 import {
   askAboutKey,
+  askAboutSubkeys,
   bindArgument,
   bindCasArguments,
+  bindReplies,
   bindResult,
   inferArgumentForm,
   releaseResponseIds,
@@ -40,6 +42,7 @@ import { bindAdjacentTimes, bindPositionalValue } from './positional-columns.ts'
 import { isBlank, type Profile } from './profile.ts';
 import type { Question } from './question.ts';
 import { bindRange } from './range-columns.ts';
+import { askAboutRefusals } from './refusals.ts';
 import {
   askAboutCasFlags,
   askAboutDeleteCounts,
@@ -66,6 +69,7 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   askAboutOrderlessTimes,
   inferFirstHour,
   releaseResponseIds,
+  bindReplies,
   openOutput,
   bindOutcomes,
   askAboutOutcomes,
@@ -89,6 +93,8 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   askAboutPreviousValues,
   askAboutExpiry,
   askAboutRevisions,
+  askAboutSubkeys,
+  askAboutRefusals,
 ];
 
 const LATE_NAMES_MAX = 1000;

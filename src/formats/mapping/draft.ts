@@ -43,11 +43,12 @@ export class Draft {
   readonly #columns: readonly Column[];
   readonly #values = new Map<Column, unknown[]>();
   #calls: SampledCall[] | undefined;
+  #consecutiveCalls: SampledCall[] | undefined;
 
   constructor(profile: Profile, options: MappingOptions) {
     this.profile = profile;
     this.mapping = new Mapping(options);
-    this.records = clientRecords(profile, this.mapping);
+    this.records = clientRecords([...profile.sample.keys()], profile, this.mapping);
     this.head = this.records.filter((record) => profile.head.has(record));
     const isExcluded = (column: Column | undefined): boolean =>
       column !== undefined && (options.ignoreFields?.includes(column.path) || isExcluded(column.parent));
@@ -81,7 +82,9 @@ export class Draft {
   unbound(): Column[] {
     const { columns, envelopes } = this.mapping;
     const bound = new Set(
-      Object.entries(columns).flatMap(([field, own]) => (field === 'outcome' ? [] : own)),
+      Object.entries(columns).flatMap(([field, own]) =>
+        field === 'outcome' || field === 'unacknowledged' ? [] : own,
+      ),
     );
     for (const { isElement, parent } of bound) if (isElement) bound.add(parent!);
     const isOpen = (column: Column | undefined): boolean =>
@@ -93,13 +96,14 @@ export class Draft {
 
   /** The unbound columns that hold values themselves, and that nothing else explains. */
   spare(): Column[] {
-    const { outcomeColumns, shape } = this.mapping;
+    const { columns, outcomeColumns, shape } = this.mapping;
     return this.unbound().filter(
       (column) =>
         (!JEPSEN_EXTRAS.includes(column.path) || (column.path === 'exception' && shape === 'calls')) &&
         (column.children.size === 0 ||
           roleOfName(column.name) === 'error' ||
           this.share(column, isRecord) < 1) &&
+        !columns.unacknowledged.includes(column) &&
         !outcomeColumns.some((each) => each.column === column && each.role !== undefined),
     );
   }
@@ -117,15 +121,30 @@ export class Draft {
 
   /** The sampled operations. Use it only after the type, the process and the function have their columns. */
   get calls(): readonly SampledCall[] {
-    if (this.#calls !== undefined) return this.#calls;
+    // After the head, the sample may lack the invocation of a completion.
+    this.#calls ??= this.#paired(this.records, (record) => this.profile.head.has(record));
+    return this.#calls;
+  }
+
+  /** Like `calls`, for the head and the stretches, in which each call has its neighbours. */
+  get consecutiveCalls(): readonly SampledCall[] {
+    const { profile, mapping } = this;
+    if (this.#consecutiveCalls === undefined) {
+      const [next = [], ...later] = profile.stretches.map((each) => clientRecords(each, profile, mapping));
+      const parts = [[...this.head, ...next], ...later];
+      this.#consecutiveCalls = parts.flatMap((each) => this.#paired(each, () => true));
+    }
+    return this.#consecutiveCalls;
+  }
+
+  #paired(records: readonly OpFields[], mayPair: (record: OpFields) => boolean): SampledCall[] {
     const { mapping } = this;
     const pending = new Map<unknown, SampledCall>();
-    this.#calls = [];
-    for (const record of this.records) {
+    const calls: SampledCall[] = [];
+    for (const record of records) {
       const [process, f] = [mapping.get('process', record), mapping.functionIn(record)];
       const isInvocation = this.isInvocation(record);
-      // After the head, the sample may lack the invocation of a completion.
-      const invoked = isInvocation || !this.profile.head.has(record) ? undefined : pending.get(process);
+      const invoked = isInvocation || !mayPair(record) ? undefined : pending.get(process);
       pending.delete(process);
       if (invoked !== undefined) invoked.response = record;
       else {
@@ -135,11 +154,11 @@ export class Draft {
           request: record,
           response: isInvocation ? undefined : record,
         };
-        this.#calls.push(call);
+        calls.push(call);
         if (isInvocation) pending.set(process, call);
       }
     }
-    return this.#calls;
+    return calls;
   }
 
   line(record: OpFields | undefined = this.records[0]): number {
@@ -152,12 +171,12 @@ export class Draft {
 }
 
 /** The columns of markers and faults must not compete with those of operations. */
-function clientRecords({ sample, columns }: Profile, mapping: Mapping): OpFields[] {
+function clientRecords(all: readonly OpFields[], { columns }: Profile, mapping: Mapping): OpFields[] {
   const named = (field: Field) =>
     columns.filter(({ path }) => fieldNamed(path) === field || mapping.options.fields?.[field] === path);
   const actors = [...named('process'), ...named('f')];
   const signs = (['process', 'key', 'value', 'output', 'end'] as const).flatMap(named);
-  const records = [...sample.keys()].filter((each) => !actors.some((column) => isNemesis(column.in(each))));
+  const records = all.filter((each) => !actors.some((column) => isNemesis(column.in(each))));
   const isOperationWord = (value: unknown) =>
     usualFunction(value) !== undefined ||
     // Where calls have clients, a commit without one is a remark of the server.

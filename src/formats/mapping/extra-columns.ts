@@ -9,6 +9,7 @@ import { resultIn, valueId } from './data-columns.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import type { Column } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
+import { refusalMarks } from './refusals.ts';
 
 function registerCalls({ calls }: Draft): { reads: SampledCall[]; writes: SampledCall[] } {
   return {
@@ -51,7 +52,7 @@ export function askAboutExpiry(draft: Draft): Question | undefined {
   const candidates = quantityArguments(draft, writes).filter(
     (column) => !reads.some(({ request }) => column.in(request)),
   );
-  return argumentQuestion('ttl', candidates, 'may make a written value expire');
+  return argumentQuestion(draft, 'ttl', candidates, 'may make a written value expire');
 }
 
 export function askAboutRevisions(draft: Draft): Question | undefined {
@@ -64,7 +65,7 @@ export function askAboutRevisions(draft: Draft): Question | undefined {
       (writes.every(({ request }) => column.in(request)) &&
         reads.some(({ request, response }) => response && resultIn(draft, response) && !column.in(request))),
   );
-  return argumentQuestion('revision', candidates, 'may make a read return an earlier state');
+  return argumentQuestion(draft, 'revision', candidates, 'may make a read return an earlier state');
 }
 
 /** The spare columns in which these calls pass a positive number, a date, or a span such as `5s`. */
@@ -81,14 +82,20 @@ function quantityArguments(draft: Draft, calls: readonly SampledCall[]): Column[
 }
 
 function argumentQuestion(
+  draft: Draft,
   field: 'ttl' | 'revision',
   candidates: readonly Column[],
   effect: string,
 ): Question | undefined {
   if (candidates.length === 0) return undefined;
   const paths = candidates.map(({ path }) => path);
+  // A column that may also mark refused updates is not ignored yet.
+  const literal =
+    refusalMarks(draft, candidates).length > 0
+      ? { options: { fields: { [field]: '' } }, isLiteral: true }
+      : ignoring(candidates);
   return {
     message: `${quotedNames(paths)} ${effect}; --fields ${field}=NAME leaves the affected reads unchecked`,
-    answers: [ignoring(candidates), { options: { fields: { [field]: paths.join('+') } }, isRelaxed: true }],
+    answers: [literal, { options: { fields: { [field]: paths.join('+') } }, isRelaxed: true }],
   };
 }

@@ -1,38 +1,22 @@
 /** Finds, by their values alone, the columns that group records into transactions or into separate runs. */
-import type { OpFields } from '../../store/op-parser.ts';
 import { microName } from '../accesses.ts';
 import { quotedNames } from '../field-names.ts';
 import { wordOf } from '../outcome-words.ts';
 import { shareState } from '../runs.ts';
-import { numericTime } from '../times.ts';
+import { isWallTime } from '../times.ts';
 import { boundaryOf, endsTransaction } from '../transactions.ts';
 import { observes, resultIn, stores, valueId } from './data-columns.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
+import { areSequential, byClient, byStart, groupedBy, type Row, rowsOf } from './rows.ts';
 
 /** A longer group is more likely a connection than a transaction. */
-const STATEMENTS_MEAN_MAX = 32;
+const STATEMENTS_MAX = 32;
+/** The same, where each group may be all the calls of one client. */
+const CLIENT_STATEMENTS_MEAN_MAX = 4;
 /** Single operations are visible at once. In transactions, that is a rare defect. */
 const EARLY_READS_MAX = 3;
-
-interface Row extends SampledCall {
-  readonly client: unknown;
-  readonly position: number;
-  /** Times, or else the position in the file. */
-  readonly start: number;
-  readonly end: number;
-}
-
-function rowsOf({ mapping, calls }: Draft): Row[] {
-  const timeIn = (record: OpFields | undefined, field: 'start' | 'end') =>
-    record && numericTime(mapping.get(field, record) ?? mapping.get('time', record));
-  return calls.map((call, position) => {
-    const start = timeIn(call.request, 'start') ?? timeIn(call.request, 'end') ?? position;
-    const client = mapping.get('process', call.request);
-    return { ...call, client, position, start, end: timeIn(call.response, 'end') ?? start };
-  });
-}
 
 /** Splits the rows wherever their id changes. Undefined if an id comes back after another. */
 function blocksOf(rows: readonly Row[], idOf: (row: Row) => unknown): Row[][] | undefined {
@@ -49,28 +33,18 @@ function blocksOf(rows: readonly Row[], idOf: (row: Row) => unknown): Row[][] | 
   return [...blocks.values()];
 }
 
-function byClient(rows: readonly Row[]): Row[][] {
-  const clients = new Map<unknown, Row[]>(rows.map(({ client }) => [client, []]));
-  for (const row of rows) clients.get(row.client)!.push(row);
-  return [...clients.values()];
-}
-
-function byStart(rows: readonly Row[]): Row[] {
-  return rows.toSorted((a, b) => a.start - b.start);
-}
-
 /**
  * Client 1 reads and writes with the id 7, and client 2 does so in between with the id 8. As single
  * operations the four rows are fine, but as transactions they lose an update. A request id has one row, a
- * host spans all rows of its client, and a batch number spans several clients, so none of those is asked
- * about.
+ * batch number spans several clients, and the writes of a host are read before its last row, so none of those
+ * is asked about.
  */
 export function askAboutTransactions(draft: Draft): Question | undefined {
-  const { mapping, profile } = draft;
+  const { mapping } = draft;
   const isStatement = ({ kind }: SampledCall) => microName(kind) ?? boundaryOf(kind) ?? kind === 'delete';
   if (!draft.lacks('transaction') || !draft.calls.some(stores) || !draft.calls.every(isStatement))
     return undefined;
-  const rows = byStart(rowsOf(draft).filter(({ request }) => profile.head.has(request)));
+  const rows = byStart(rowsOf(draft, draft.consecutiveCalls));
   const ends = rows.filter(({ kind }) => endsTransaction(kind));
   // A checker of the user's may know the functions of a Jepsen test, and the user may have skipped them.
   if (ends.some(({ f }) => mapping.hasJepsenForm || mapping.words.get(wordOf(f)) === 'skip'))
@@ -85,7 +59,7 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
     if (groups === undefined || groups.every(({ length }) => length === 1)) return false;
     if (hasBoundaries)
       return groups.every((group) => !group.slice(0, -1).some(({ kind }) => endsTransaction(kind)));
-    return interleave(groups) && (saysCommitted || resembleTransactions(draft, groups, column));
+    return interleave(groups) && (saysCommitted || resembleTransactions(draft, groups));
   });
   if (hasBoundaries) {
     // Each client's statements between two commits are a transaction, whether or not a column says so.
@@ -100,31 +74,41 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
   };
 }
 
-/** The rows of each id, if a client finishes one id before it starts the next. */
-function statementGroups({ mapping }: Draft, rows: readonly Row[], column: Column): Row[][] | undefined {
+/**
+ * The rows of each id, if a client finishes one id before it starts the next. If the file has no clients, or
+ * several threads share one, it is enough that the rows of an id follow each other.
+ */
+function statementGroups(draft: Draft, rows: readonly Row[], column: Column): Row[][] | undefined {
   const idOf = ({ request }: Row) => column.in(request);
-  const sessions = byClient(
-    mapping.has('process') ? rows : rows.map((row) => ({ ...row, client: idOf(row) })),
-  );
-  const groups = sessions.map((session) => blocksOf(session, idOf));
-  if (groups.includes(undefined)) return undefined;
+  if (draft.share(column, (each) => typeof each === 'object' || typeof each === 'boolean') > 0)
+    return undefined;
+  const groups = byClient(rows).map((session) => blocksOf(session, idOf));
+  if (!draft.mapping.has('process') || groups.includes(undefined)) {
+    const named = rows.filter((row) => !isBlank(idOf(row)));
+    const all = [...groupedBy(named, idOf).values()];
+    return all.every((group) => byClient(group).length === 1 && areSequential(group)) ? all : undefined;
+  }
   const all = groups.flatMap((each) => each!);
-  const isSequential = (group: readonly Row[]) =>
-    group.every((row, i) => i === 0 || group[i - 1]!.end <= row.start);
-  if (!mapping.has('process') && !all.every(isSequential)) return undefined;
   const isOwned = new Set(all.map((group) => idOf(group[0]!))).size === all.length;
+  if (isOwned) return all;
+  const numberOf = (group: readonly Row[]) => Number(idOf(group[0]!));
+  // After the head, the sample may lack some of a client's transactions.
+  const isNext = (group: Row[], i: number, own: Row[][]) => {
+    const step = numberOf(group) - (i === 0 ? numberOf(all[0]!) - 1 : numberOf(own[i - 1]!));
+    return step === 1 || (step > 1 && !draft.profile.head.has(group[0]!.request));
+  };
   // Each client may count its own transactions, whereas a number that all clients share rises with the time.
   const isCounted =
     groups.some((own) => own!.length > 1) &&
-    groups.every((own) => own!.every((group, i) => idOf(group[0]!) === Number(idOf(all[0]![0]!)) + i)) &&
-    rows.some((row) =>
-      rows.some((later) => row.end < later.start && Number(idOf(later)) < Number(idOf(row))),
+    groups.every((own) => own!.every(isNext)) &&
+    all.some((group) =>
+      all.some((later) => group[0]!.end < later.at(-1)!.start && numberOf(later) < numberOf(group)),
     ) &&
     blocksOf(
       rows.toSorted((a, b) => a.position - b.position),
       idOf,
     ) === undefined;
-  return isOwned || isCounted ? all : undefined;
+  return isCounted ? all : undefined;
 }
 
 /**
@@ -139,48 +123,54 @@ function interleave(groups: readonly Row[][]): boolean {
   });
 }
 
-function resembleTransactions(draft: Draft, groups: readonly Row[][], column: Column): boolean {
+function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
   const { mapping } = draft;
   const rows = groups.flat();
-  const longer = groups.filter(({ length }) => length > 1);
-  const isCommon = longer.length > 1 || longer[0]!.length * 2 >= rows.length;
-  const ids = groups.map(([first]) => String(column.in(first!.request)));
-  // In a file without clients, the ids may be those of the clients, unless new ones replace the old ones.
-  const isPerClient = mapping.has('process')
-    ? byClient(rows).length === groups.length
-    : groups.length < 3 ||
-      groups[0]!.at(-1)!.end >= groups.at(-1)![0]!.start ||
-      ids.some((id, i) => i > 0 && id.localeCompare(ids[i - 1]!, 'en', { numeric: true }) < 0);
-  if (!isCommon || isPerClient || rows.length > groups.length * STATEMENTS_MEAN_MAX) return false;
-  const writers = new Map<string, Row[][]>();
+  // A long transaction may load the data for the short ones.
+  const short = groups.filter(({ length }) => length > 1 && length <= STATEMENTS_MAX);
+  if (short.length < 2 && (short[0]?.length ?? 0) * 2 < rows.length) return false;
+  // The ids may be those of clients, unless new ones replace the old ones.
+  const firstEnd = groups.reduce((min, group) => Math.min(min, group.at(-1)!.end), Number.POSITIVE_INFINITY);
+  const mayBeClients =
+    byClient(rows).length === groups.length || groups.every(([first]) => first!.start <= firstEnd);
+  const keyOf = ({ request }: Row) => valueId(mapping.get('key', request));
+  const readsOthers = (group: readonly Row[]) =>
+    group.some((row) => observes(row) && observes(group.find((each) => keyOf(each) === keyOf(row))!));
+  if (mayBeClients && (rows.length > groups.length * CLIENT_STATEMENTS_MEAN_MAX || !short.some(readsOthers)))
+    return false;
   const versionOf = ({ request }: Row, value: unknown) => valueId([mapping.get('key', request), value]);
-  for (const group of groups)
-    for (const row of group.filter(stores)) {
-      const version = versionOf(row, mapping.get('value', row.request));
-      writers.set(version, [...(writers.get(version) ?? []), group]);
-    }
-  const isEarly = (read: Row) =>
-    writers
-      .get(versionOf(read, resultIn(draft, read.response ?? {})))
-      ?.every((group) => !group.includes(read) && read.end < group.at(-1)!.start);
-  return rows.filter((row) => observes(row) && isEarly(row)).length <= EARLY_READS_MAX;
+  const writes = groups.flatMap((group) => group.filter(stores).map((row) => ({ row, group })));
+  const writers = groupedBy(writes, ({ row }) => versionOf(row, mapping.get('value', row.request)));
+  const isEarly = (read: Row) => {
+    const sources = writers.get(versionOf(read, resultIn(draft, read.response ?? {}))) ?? [];
+    const started = sources.filter(({ group }) => group[0]!.start <= read.end);
+    return (
+      started.length > 0 &&
+      started.every(({ group }) => read.end < group.at(-1)!.start && !group.includes(read))
+    );
+  };
+  return rows.filter((row) => observes(row) && isEarly(row)).length <= (mayBeClients ? 0 : EARLY_READS_MAX);
 }
 
 /**
  * A column with the values 1, 1, 1, 2, 2, 2 may number runs that each start with an empty system, or batches
  * of one run. If a client's times start again with the next value, both readings are checked. Otherwise the
  * runs follow each other, and reading them as one can only add anomalies, so the question waits until one is
- * found.
+ * found. The rows of runs may also be mixed, if they are sorted by times that start again in each run.
  */
 export function askAboutRuns(draft: Draft): Question | undefined {
   const { mapping, profile } = draft;
   if (!draft.lacks('run')) return undefined;
-  const rows = rowsOf(draft);
+  const rows = rowsOf(draft, draft.calls);
   const sorted = byStart(rows);
   for (const column of draft.spare()) {
     const idOf = ({ request }: Row) => column.in(request);
     if (rows.some((row) => isBlank(idOf(row)))) continue;
-    const blocks = blocksOf(rows, idOf) ?? blocksOf(sorted, idOf) ?? [];
+    const consecutive = blocksOf(rows, idOf) ?? blocksOf(sorted, idOf);
+    const blocks = consecutive ?? mixedRuns(sorted, idOf);
+    const isRestarted = consecutive === undefined || restartTimes(blocks);
+    // A wall clock does not start again, so such blocks ran side by side, as those of clients do.
+    if (isRestarted && isWallTime(rows[0]?.start) && !mapping.has('process')) continue;
     const heads = blocks
       .map((block) => block.filter(({ request }) => profile.head.has(request)))
       .filter(({ length }) => length > 0);
@@ -195,10 +185,19 @@ export function askAboutRuns(draft: Draft): Question | undefined {
       message: `${quotedNames([column.path])} may number separate runs, which each start with an empty system`,
       answers: [{ options: { fields: { run: column.path } }, needsSeparateRuns: true }, ignoring([column])],
     };
-    if (restartTimes(blocks)) return question;
+    if (isRestarted) return question;
     mapping.deferredQuestions.push({ ...question, line: draft.line() });
   }
   return undefined;
+}
+
+/** The rows of each id, if each id has several clients, whose calls overlap only those with other ids. */
+function mixedRuns(sorted: readonly Row[], idOf: (row: Row) => unknown): Row[][] {
+  if (byClient(sorted).every(areSequential)) return [];
+  const groups = [...groupedBy(sorted, idOf).values()];
+  const isRun = (clients: readonly Row[][]) =>
+    clients.length > 1 && clients.every(areSequential) && clients.some(({ length }) => length > 1);
+  return groups.map(byClient).every(isRun) ? groups : [];
 }
 
 function carryValues(draft: Draft, blocks: readonly Row[][]): boolean {

@@ -14,6 +14,7 @@ import {
   isoTimeNs,
   isWallTime,
   numericTime,
+  spanNs,
   TIME_UNITS,
   type TimeUnit,
   unitNs,
@@ -23,6 +24,7 @@ import type { Draft } from './draft.ts';
 import { GIVEN_UNIT } from './named-columns.ts';
 import { type Column, isBlank } from './profile.ts';
 import { type Answer, asFlags, ignoring, type Question } from './question.ts';
+import { areOrderless } from './time-evidence.ts';
 
 type Interval = readonly [start: number, end: number];
 type Bounds = readonly [start: Column, end: Column];
@@ -206,10 +208,19 @@ export function bindInterval(draft: Draft): Question | undefined {
   };
 }
 
+function lengthOf(cell: unknown): number {
+  return spanNs(cell) ?? Number(cell ?? 0);
+}
+
+/** The unit of `lengthOf` for a column that states one, in its cells or in its name. */
+function statedUnit(draft: Draft, column: Column): TimeUnit | undefined {
+  return draft.share(column, spanNs) > 0 ? 'ns' : unitInName(column.name);
+}
+
 /** The spare columns whose values could be durations. */
 export function durationCandidates(draft: Draft): Column[] {
   const isDuration = (value: unknown) =>
-    typeof value !== 'boolean' && Number(value) >= 0 && Number(value) < 1e12;
+    typeof value !== 'boolean' && lengthOf(value) >= 0 && lengthOf(value) < 1e12;
   return draft
     .spare()
     .filter(
@@ -223,7 +234,8 @@ export function bindDuration(draft: Draft): Question | undefined {
   const { mapping } = draft;
   const { columns, options } = mapping;
   const anchor = columns.start[0] ?? columns.end[0] ?? columns.time[0];
-  const isUnwanted = options.sequential !== undefined || options.ignoreTimes;
+  const isStated = mapping.isGiven('duration') || (mapping.has('duration') && options.sequential === 'no');
+  const isUnwanted = (options.sequential !== undefined && !isStated) || options.ignoreTimes;
   if (anchor === undefined || (mapping.has('start') && mapping.has('end')) || isUnwanted) {
     columns.duration = [];
     return undefined;
@@ -263,7 +275,7 @@ function unprovenDurations(
   const fitting = all.filter(({ fits }) => fits);
   const spans = (fitting.length > 0 ? fitting : all.filter(({ mayOverlap }) => mayOverlap)).filter(
     ({ column }) =>
-      unitInName(column.name) ||
+      statedUnit(draft, column) ||
       (areNamedAsPair([column, anchor]) && haveDifferentClocks(draft, [column, anchor])),
   );
   if (spans.length === 0) return undefined;
@@ -286,6 +298,8 @@ function unprovenDurations(
     answers: [
       ...spans.map(({ options }) => ({ options, isLiteral: spans.length === 1 })),
       { options: instants },
+      // Coarse times widen the calls of a client until they overlap, but its rows still have an order.
+      ...(areOrderless(draft) ? [{ options: { ...instants, sequential: 'no' } as const }] : []),
       ...[...longest.values()].map(({ options }) => ({ options, isRelaxed: true })),
     ],
   };
@@ -330,8 +344,9 @@ function durationReadings(draft: Draft, anchor: Column, column: Column): Duratio
   const known = isDate
     ? 'ns'
     : (mapping.timeUnit ?? unitInName(anchor.name) ?? epochUnitOf(numericTime(stamps[0]) ?? 0));
-  const own =
-    (GIVEN_UNIT.exec(mapping.options.fields?.duration ?? '')?.[1] as TimeUnit) ?? unitInName(column.name);
+  const stated = statedUnit(draft, column);
+  const given = GIVEN_UNIT.exec(mapping.options.fields?.duration ?? '')?.[1] as TimeUnit | undefined;
+  const own = draft.share(column, spanNs) > 0 ? stated : (given ?? stated);
   // Two columns without any sign of a unit count the same ticks.
   const possible = (unit: TimeUnit | undefined) => (unit || !(known ?? own) ? [unit] : TIME_UNITS);
   const tick = (isDate ? 1e9 : 1) * resolution(stamps);
@@ -346,15 +361,14 @@ function durationReadings(draft: Draft, anchor: Column, column: Column): Duratio
           successions(draft, (record, i) => {
             const time = numericTime(anchor.in(record));
             const cell = column.in(records[(i + shift) % records.length]!);
-            const length = Math.max(0, Number(cell ?? 0) * unit - tick);
+            const length = Math.max(0, lengthOf(cell) * unit - tick);
             if (time === undefined) return undefined;
             return side === 'start' ? [time, time + length] : [time - length, time];
           }).overlaps;
         const fits = overlaps(0) === 0;
         const isProven = fits && overlaps(1) >= SUCCESSIONS_MIN;
         const isInWholeSeconds = durationUnit === 's' && draft.values(column).every(Number.isInteger);
-        const duration =
-          durationUnit === unitInName(column.name) ? column.path : `${column.path}:${durationUnit}`;
+        const duration = durationUnit === stated ? column.path : `${column.path}:${durationUnit}`;
         const fields = { [side]: anchor.path, duration };
         const options = timeUnit === known ? { fields } : { fields, timeUnit: timeUnit! };
         readings.push({
@@ -398,10 +412,26 @@ export function orderList(draft: Draft): Question | undefined {
   const { sequential = isOneClient ? 'yes' : undefined } = mapping.options;
   mapping.isSequential = sequential === 'yes';
   if (sequential !== undefined) return undefined;
-  const [duration] = mapping.has('time') ? durationCandidates(draft) : [];
-  const fields = duration === undefined ? { start: 'NAME', end: 'NAME' } : { duration: duration.path };
+  // The durations of calls vary by a larger factor than their sizes do.
+  const spread = (column: Column) => {
+    const lengths = draft.values(column).map(lengthOf);
+    const max = Math.max(...lengths);
+    return max === 0 ? -1 : 1 - Math.min(...lengths) / max;
+  };
+  const { columns } = draft.profile;
+  const durations = (mapping.has('time') ? durationCandidates(draft) : [])
+    .filter((column) => spread(column) >= 0)
+    .sort((a, b) => spread(b) - spread(a) || columns.indexOf(a) - columns.indexOf(b));
+  const [duration] = durations;
+  const advice =
+    duration === undefined
+      ? 'if two columns hold those times, pass --fields start=NAME,end=NAME'
+      : `if a column such as ${quotedNames([duration.path])} holds how long a call took, ` +
+        `pass ${asFlags({ fields: { duration: duration.path } })}`;
   return {
-    message: `the records do not say when each call started and ended, unless ${asFlags({ fields })} does`,
+    message:
+      `the records do not say when each call started and ended; ${advice}; ` +
+      '--sequential yes is right only if no two calls overlapped',
     answers: [
       { options: { sequential: 'yes' } },
       { options: { sequential: 'no' }, isLiteral: true, isRelaxed: true },

@@ -80,6 +80,8 @@ export class Mapping {
   firstHour = 0;
   /** The columns of outcomes that hold HTTP statuses. */
   readonly httpStatusPaths = new Set<string>();
+  /** The cells of the field `unacknowledged` that mark an update. */
+  unacknowledgedCodes: readonly string[] = [];
   /** One unit of a duration, and the error of a rounded timestamp, in the unit of the times. */
   durationScale = { unit: 1, slack: 0 };
   results!: ResultConventions;

@@ -28,8 +28,9 @@ export function bindGiven(draft: Draft): undefined {
   const { mapping, profile } = draft;
   const given = fieldMappingOf(mapping.options.fields ?? {});
   for (const field of FIELDS) {
-    const name = field === 'duration' ? given[field]?.replace(GIVEN_UNIT, '') : given[field];
+    let name = field === 'duration' ? given[field]?.replace(GIVEN_UNIT, '') : given[field];
     if (!name) continue;
+    if (field === 'unacknowledged') [name, mapping.unacknowledgedCodes] = nameAndCodes(draft, name);
     const columns = (profile.topLevel.has(name) ? [name] : name.split('+')).map((path) =>
       profile.column(path),
     );
@@ -51,6 +52,15 @@ export function bindGiven(draft: Draft): undefined {
   const hasOwnColumn = draft.unbound().some(({ path }) => fieldNamed(path) === 'value');
   if (draft.lacks('value') && !hasOwnColumn)
     mapping.columns.value = mapping.columns.output.filter(({ path }) => fieldNamed(path) === 'value');
+}
+
+/** Splits `NAME:CODE+CODE`. Both a name and a code may have colons. */
+function nameAndCodes(draft: Draft, text: string): [name: string, codes: string[]] {
+  const known = draft.profile.columns.find(({ path }) => text.startsWith(`${path}:`));
+  const colon = known?.path.length ?? text.indexOf(':');
+  if (colon < 0)
+    throw draft.rejection('--fields unacknowledged= needs a column and its values, as in code:3+14');
+  return [text.slice(0, colon), text.slice(colon + 1).split('+')];
 }
 
 /** A transaction may list its reads and writes as records, under any name. */

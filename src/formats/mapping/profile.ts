@@ -1,7 +1,8 @@
 /**
  * The profile of a file: its columns, and a sample of its records from which a mapping is derived. The sample
  * has the first records, and each later one that shows a new kind of value for its function in some column.
- * So the only timeout in a million records is in the sample, which stays small.
+ * So the only timeout in a million records is in the sample, which stays small. Patterns that span several
+ * records, such as transactions, are also sought in stretches from all parts of the file.
  */
 
 import { isRecord } from '../../core/record.ts';
@@ -12,6 +13,8 @@ import { clockHour } from '../times.ts';
 import { usualFunction } from '../vocabulary.ts';
 
 const HEAD_RECORDS = 1000;
+const STRETCH_RECORDS = 250;
+const STRETCHES_MAX = 32;
 const NESTING_MAX = 3;
 /** A file may use data as the names of fields or functions; the profile must not grow with it. */
 const COLUMNS_MAX = 1000;
@@ -88,13 +91,39 @@ export class Profile {
   /** False for a table without a header, whose columns have only positions. */
   hasNames = true;
   readonly #functionColumns: Column[] = [];
+  /** The records after the head, in stretches. Of the earlier ones, every `#stride`th is kept. */
+  #stretches: { readonly number: number; readonly records: OpFields[] }[] = [];
+  #stride = 1;
+  #laterCount = 0;
+
+  /** Consecutive records after the head: evenly spaced stretches, and the end of the file. */
+  get stretches(): OpFields[][] {
+    const joined: OpFields[][] = [];
+    for (const [i, { number, records }] of this.#stretches.entries())
+      if (this.#stretches[i - 1]?.number === number - 1) joined.at(-1)!.push(...records);
+      else joined.push([...records]);
+    return joined;
+  }
 
   add(record: OpFields, line: () => number): void {
     const f = this.#functionColumns.find((column) => typeof column.in(record) === 'string')?.in(record);
     const isNew = this.#addFields(record, f, undefined, 1);
     const isHead = this.head.size < HEAD_RECORDS;
     if (isHead) this.head.add(record);
+    else this.#addToStretch(record);
     if (isHead || (isNew && this.sample.size < SAMPLE_MAX)) this.sample.set(record, line());
+  }
+
+  #addToStretch(record: OpFields): void {
+    const number = this.#laterCount++ / STRETCH_RECORDS;
+    if (Number.isInteger(number)) {
+      if (this.#stretches.length >= STRETCHES_MAX) this.#stride *= 2;
+      this.#stretches = this.#stretches.filter(
+        (each) => each.number % this.#stride === 0 || each.number === number - 1,
+      );
+      this.#stretches.push({ number, records: [] });
+    }
+    this.#stretches.at(-1)!.records.push(record);
   }
 
   #addFields(fields: OpFields, f: unknown, parent: Column | undefined, depth: number): boolean {

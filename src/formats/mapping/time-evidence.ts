@@ -53,7 +53,8 @@ export function rejectUnreadableTimes(draft: Draft): undefined {
   const example = excerpt(JSON.stringify(draft.values(columns[0]!).find(isUnreadable(columns[0]!))));
   throw draft.rejection(
     `${quotedNames(columns.map(({ path }) => path))} may hold the times of a call, but ${example} cannot be read; ` +
-      `write numbers, ISO 8601 times or clock times such as 10:00:01.250, or pass ${asFlags(ignoring(columns).options)}`,
+      `write numbers, ISO 8601 times or clock times such as 10:00:01.250; ` +
+      `only if they are not the start and the end of a call, pass ${asFlags(ignoring(columns).options)}`,
   );
 }
 
@@ -68,8 +69,11 @@ export function askAboutOrderlessTimes(draft: Draft): Question | undefined {
   if (mapping.shape === 'events' || options.sequential === 'no' || !areOrderless(draft)) return undefined;
   if (mapping.shape === 'calls' && options.sequential === undefined)
     return {
-      message: `the times in ${quotedNames(clocks.map(({ path }) => path))} are too coarse to order the calls of different clients`,
-      answers: [{ options: { sequential: 'yes' } }, { options: { sequential: 'no' }, isLiteral: true }],
+      message:
+        `the times in ${quotedNames(clocks.map(({ path }) => path))} are too coarse to order the calls of ` +
+        'different clients; --sequential no lets each call take any time that they allow, and ' +
+        '--sequential yes is right only if the rows are in order and no two calls overlapped',
+      answers: [{ options: { sequential: 'no' }, isLiteral: true }, { options: { sequential: 'yes' } }],
       needsConfirmation: true,
     };
   mapping.shape = 'list';
@@ -78,7 +82,7 @@ export function askAboutOrderlessTimes(draft: Draft): Question | undefined {
   return undefined;
 }
 
-function areOrderless({ mapping, records }: Draft): boolean {
+export function areOrderless({ mapping, records }: Draft): boolean {
   const calls = records.flatMap((record) => {
     const [first, last, time] = (['start', 'end', 'time'] as const).map((field) =>
       numericTime(mapping.get(field, record)),
