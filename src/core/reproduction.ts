@@ -2,6 +2,7 @@
  * A failure as data: the scenario, the plan, and how it fails. It needs no generator, so it fits in a bug
  * report or a regression suite.
  */
+import { type Crash, crashIdentity } from './crash.ts';
 import type { Fingerprint, NativeInput } from './fingerprint.ts';
 import type { Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
@@ -11,10 +12,36 @@ export interface Failure {
   readonly checker: string;
   /** Type of the anomaly. */
   readonly type: string;
+  /** All crashes have one type, and this tells them apart. Releases up to 0.4.0 did not store it. */
+  readonly crash?: Crash;
+  /** Likewise, the message by which the program names a failed assertion. */
+  readonly assertion?: string;
 }
 
-export function isSameFailure(a: Failure, b: Failure): boolean {
+/** Only what identifies the failure. A reproduction is shared with others, so it quotes no log lines. */
+export function asFailure({ checker, type, crash, assertion }: Failure): Failure {
+  return {
+    checker,
+    type,
+    ...(crash && { crash: { ...crash, output: [] } }),
+    ...(assertion !== undefined && { assertion }),
+  };
+}
+
+export function isSameType(a: Failure, b: Failure): boolean {
   return a.checker === b.checker && a.type === b.type;
+}
+
+/** A failure that names no crash or assertion stands for every one of its type. */
+export function isSameFailure(a: Failure, b: Failure): boolean {
+  if (!isSameType(a, b)) return false;
+  if (a.crash && b.crash) return crashIdentity(a.crash) === crashIdentity(b.crash);
+  return a.assertion === undefined || b.assertion === undefined || a.assertion === b.assertion;
+}
+
+/** Stands for any crash. It suits a comparison of runs that may report one crash in different words. */
+export function withoutCrash({ crash: _, ...failure }: Failure): Failure {
+  return failure;
 }
 
 /** The version of the rules in docs/reference/disk-model.md. */

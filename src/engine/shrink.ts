@@ -8,9 +8,11 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
 import { declaredAccesses } from '../core/history/access.ts';
 import {
+  asFailure,
   DISK_MODEL,
   type Failure,
   isSameFailure,
+  isSameType,
   type Reproduction,
   type Trial,
 } from '../core/reproduction.ts';
@@ -48,7 +50,7 @@ import {
   recordWithActions,
 } from './shrink/recorded-original.ts';
 import { type ShrinkSession, withStrictDisk } from './shrink/session.ts';
-import { storeShrunk } from './shrink/shrunk-file.ts';
+import { shrunkFailureIn, storeShrunk } from './shrink/shrunk-file.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
 import { cutoffOf, TimeBudget } from './time-budget.ts';
@@ -70,6 +72,8 @@ export interface ShrinkRequest {
   readonly stored: StoredRun;
   /** The type of the anomaly to preserve. By default the most severe, or else see `firstViolation`. */
   readonly anomaly?: string | undefined;
+  /** Takes the place of `anomaly`, and also says which crash or assertion of the run to preserve. */
+  readonly failure?: Failure | undefined;
   readonly budgetMs: number;
   /** How much of the budget the command has used before this step, such as for reading the run. */
   readonly spentMs?: number;
@@ -105,10 +109,12 @@ export function nullIfOutOfTime(thrown: unknown): null {
 
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, anomaly, budgetMs, spentMs = 0, jobs, share = 1, onOriginal, onInterim }: ShrinkRequest,
+  request: ShrinkRequest,
   context: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
+  const { stored, budgetMs, spentMs = 0, jobs, share = 1, onOriginal, onInterim } = request;
+  const anomaly = request.failure ?? request.anomaly;
   const { catalog, observer, launcher } = context;
   const budget = new TimeBudget(budgetMs - spentMs, context);
   noteFallbacks(stored.scenario, catalog, (text) => observer.note(`faultline: ${text}`), { isStored: true });
@@ -226,8 +232,8 @@ export async function isDeterministic({ scenario }: StoredRun, { catalog }: Cont
 }
 
 /** Throws `BadInputError` unless the run is invalid. */
-export function reproductionOf(stored: StoredRun, anomaly?: string): Reproduction {
-  const failure = failureOf(stored, anomaly);
+export function reproductionOf(stored: StoredRun, anomaly?: string | Failure): Reproduction {
+  const failure = typeof anomaly === 'object' ? asFailure(anomaly) : failureOf(stored, anomaly);
   return { version: 1, scenario: stored.scenario, plan: planOfStored(stored), failure };
 }
 
@@ -241,9 +247,20 @@ export function failureOf(stored: StoredRun, type?: string): Failure {
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
   if (all.length === 0) throw reject('is not invalid: there is no failure to investigate');
   const chosen = type === undefined ? all[0] : all.find((each) => each.type === type);
-  if (chosen !== undefined) return chosen;
+  if (chosen !== undefined) return investigatedLike(chosen, stored) ?? chosen;
   const types = [...new Set(all.map((each) => each.type))].join(', ');
   throw new BadInputError('bad-option', `${displayPath(dir)} has no anomaly "${type}", only ${types}`);
+}
+
+/** Of several crashes or assertions in a run, the one for which it has been shrunk or explained. */
+function investigatedLike(first: Failure, { dir, result, cause }: StoredRun): Failure | undefined {
+  const alike = anomaliesOf(result!.results).filter((each) => isSameType(each, first));
+  if (alike.every((each) => isSameFailure(each, first))) return undefined;
+  const shrunk = shrunkFailureIn(dir);
+  const found =
+    alike.find((each) => shrunk !== undefined && isSameFailure(each, shrunk)) ??
+    alike.find(({ message }) => message === cause?.anomaly);
+  return found && asFailure(found);
 }
 
 /** The most severe anomaly, which identifies the failure. */
@@ -253,10 +270,7 @@ export function worstFailure(results: readonly CheckResult[]): Failure | null {
 
 /** The most severe comes first. */
 function failuresIn(results: readonly CheckResult[]): Failure[] {
-  return anomaliesOf(results.filter(({ valid }) => valid === false)).map(({ checker, type }) => ({
-    checker,
-    type,
-  }));
+  return anomaliesOf(results.filter(({ valid }) => valid === false)).map(asFailure);
 }
 
 async function notReproduced({ dir, result, scenario }: StoredRun, trial: Trial): Promise<BadInputError> {

@@ -4,7 +4,7 @@
  */
 import { BadInputError } from '../core/errors.ts';
 import { HANG } from '../core/hang-error.ts';
-import type { Failure } from '../core/reproduction.ts';
+import { type Failure, withoutCrash } from '../core/reproduction.ts';
 import { isShrunk, isSimulated, type TransferForm } from '../core/scenario.ts';
 import { STATE_INVARIANTS } from '../core/state-invariant.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
@@ -95,7 +95,8 @@ function comparedOutcome(result: RunResult, failure: Failure): Pick<RealRun, 'ou
   if (result.valid !== false) return { outcome: result.valid === true ? 'passed' : 'unknown', reason };
   // A check that a starved machine has made unknown may still list its anomalies.
   const failed = result.results.filter(({ valid }) => valid === false);
-  const [same] = anomaliesLike(failure, failed);
+  // A real node reports its crash through its log, which may lack the frame that the simulator knows.
+  const [same] = [failure, withoutCrash(failure)].flatMap((each) => anomaliesLike(each, failed));
   return same
     ? { outcome: 'same', reason: `${failure.checker}: ${same.message}` }
     : { outcome: 'other', reason };

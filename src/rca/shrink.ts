@@ -2,7 +2,7 @@
  * Shrinks a failing run, and makes sure that the result still shows the same failure: the same exit of a
  * node, and an anomaly that outlasts the full waits of the original. `shrinker.ts` has the search itself.
  */
-import { type Failure, isSameFailure, type Reproduction, type Trial } from '../core/reproduction.ts';
+import { asFailure, type Failure, isSameType, type Reproduction, type Trial } from '../core/reproduction.ts';
 import { isMerelyLate, patientTrials } from './recovery-period.ts';
 import { hasShortWaits, withFullWaits } from './short-waits.ts';
 import { Shrinker, type ShrinkerInput } from './shrinker.ts';
@@ -35,7 +35,7 @@ export interface Shrunk {
 export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
   const { reproduction, trials, recoveryNs = 0, restarts = [] } = input;
   const shrunk = await search(input, [input.start ?? reproduction]);
-  if (shrunk === null || !isSameFailure(shrunk.reproduction.failure, reproduction.failure)) return shrunk;
+  if (shrunk === null || !isSameType(shrunk.reproduction.failure, reproduction.failure)) return shrunk;
   const isRefuted = hasShortWaits(shrunk.reproduction, reproduction)
     ? !trials.isOver
     : recoveryNs > 0 && (await isMerelyLate(shrunk.reproduction, recoveryNs, trials));
@@ -53,8 +53,8 @@ async function search(input: ShrinkInput, starts: readonly Reproduction[]): Prom
   const shrinker = new Shrinker({ ...input, trials: sameExitTrials(input, first.trial) }, first);
   await shrinker.coarsePass();
   const { firstViolation: failure, reproduction, trials } = input;
-  if (failure !== undefined && !isSameFailure(failure, reproduction.failure) && shrinker.hasManyFaults) {
-    const violating = { ...reproduction, failure: { checker: failure.checker, type: failure.type } };
+  if (failure !== undefined && !isSameType(failure, reproduction.failure) && shrinker.hasManyFaults) {
+    const violating = { ...reproduction, failure: asFailure(failure) };
     const shrunk = await search({ ...input, reproduction: violating }, [violating]);
     if (shrunk !== null) return shrunk;
   }

@@ -4,7 +4,7 @@ import type { Catalog } from '../catalog.ts';
 import { crashIdentity } from '../core/crash.ts';
 import { FaultlineError } from '../core/errors.ts';
 import { type History, NONE } from '../core/history/history.ts';
-import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
+import { type Failure, isSameFailure, type Reproduction, type Trial } from '../core/reproduction.ts';
 import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { type RunOutcome, run } from '../run.ts';
@@ -79,12 +79,12 @@ function exitField(anomaly: Anomaly): Pick<Trial, 'exit'> {
   };
 }
 
-/** The anomalies of the same kind. */
+/** The anomalies that show this failure. */
 export function anomaliesLike(failure: Failure, results: readonly CheckResult[]): Anomaly[] {
   return results
     .filter(({ checker }) => checker === failure.checker)
     .flatMap(({ anomalies }) => anomalies)
-    .filter(({ type }) => type === failure.type);
+    .filter((anomaly) => isSameFailure(failure, { ...anomaly, checker: failure.checker }));
 }
 
 /**

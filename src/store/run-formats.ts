@@ -535,7 +535,7 @@ export const REPRODUCTION_FORMAT: StoredFormat<Reproduction> = {
   schema: v.object({
     scenario,
     plan,
-    failure: v.object({ checker: string, type: string }),
+    failure: v.object({ checker: string, type: string, ...ANOMALY_IDENTITY }),
     baseline: v.optional(baseline),
     fingerprint: v.optional(fingerprint),
     diskModel: v.optional(number),

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
-import type { Failure } from '../../core/reproduction.ts';
+import { type Failure, withoutCrash } from '../../core/reproduction.ts';
 import { ROOT } from '../../deployments/linux/package-root.ts';
 import type { Context } from '../../engine/context.ts';
 import { anomaliesLike } from '../../run/trial.ts';
@@ -69,7 +69,8 @@ export async function copyReproduces(
     if (signal.aborted) throw new FaultlineError('interrupted', 'interrupted before the finding was written');
     const { run, error }: { run?: string; error?: { message: string } } = JSON.parse(stdout || '{}');
     const result = run ? readRun(run).result : null;
-    if (anomaliesLike(test.failure, result?.results ?? []).length > 0) return true;
+    // The message of a crash may name a path or a credential, which differ in the copy.
+    if (anomaliesLike(withoutCrash(test.failure), result?.results ?? []).length > 0) return true;
     observer.note(
       `in the copy: ${error?.message ?? (result ? (result.reasons[0] ?? 'the run is valid') : stderr)}`,
     );

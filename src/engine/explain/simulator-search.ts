@@ -1,7 +1,7 @@
 /** Searches simulated runs for a failure that was seen on a real system. */
 
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
-import type { Failure } from '../../core/reproduction.ts';
+import { type Failure, isSameFailure, withoutCrash } from '../../core/reproduction.ts';
 import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { assemble } from '../../run/assemble.ts';
 import { isOptIn } from '../../run/capabilities.ts';
@@ -43,7 +43,7 @@ export async function searchSimulator(request: SearchRequest, context: Context):
   const { scenario, failure, budget, share, jobs, runsDir } = request;
   const results: SeedResult[] = [];
   const matches = ({ anomalies }: SeedResult) =>
-    anomalies.some(({ checker, type }) => checker === failure.checker && type === failure.type);
+    anomalies.some((each) => isSameFailure(each, withoutCrash(failure)));
   const tracker = context.observer.trackSeeds({ seeds: SEEDS_MAX, budgetMs: null });
   await runSeeds(
     {

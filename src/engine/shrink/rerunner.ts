@@ -6,7 +6,7 @@
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
-import type { Failure } from '../../core/reproduction.ts';
+import { type Failure, withoutCrash } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import { type ComparedLogs, templatesOf } from '../../rca/log-templates.ts';
@@ -151,7 +151,7 @@ export class Rerunner implements Reruns {
   #record(key: string, run: RecordedRun): RerunOutcome {
     const { dir, result } = run;
     const templates = templatesOf(readRun(dir).logs);
-    if (anomaliesLike(this.#request.failure, result.results).length > 0) {
+    if (anomaliesLike(repeatable(this.#request.failure), result.results).length > 0) {
       const earlier = this.#kept.get(key);
       if (earlier !== undefined) discard(earlier);
       this.#kept.set(key, run);
@@ -165,9 +165,16 @@ export class Rerunner implements Reruns {
   }
 }
 
+/** A crash without an error is identified by the last log line, which differs among real runs. */
+function repeatable(failure: Failure): Failure {
+  return failure.crash?.source === 'status' ? withoutCrash(failure) : failure;
+}
+
 /** After a shorter recovery period, such an anomaly is probably an artifact of it. */
 function hasNewAnomaly(rerun: RunResult, original: RunResult): boolean {
-  return anomaliesOf(rerun.results).some((anomaly) => anomaliesLike(anomaly, original.results).length === 0);
+  return anomaliesOf(rerun.results).some(
+    (anomaly) => anomaliesLike(repeatable(anomaly), original.results).length === 0,
+  );
 }
 
 /** The settings that the user fixed. */

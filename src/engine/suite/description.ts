@@ -1,7 +1,7 @@
 /** Gives a finding its headline and its conclusion, and makes the report of its run open with the same. */
 import { FaultlineError } from '../../core/errors.ts';
 import { HANG } from '../../core/hang-error.ts';
-import type { Failure } from '../../core/reproduction.ts';
+import { type Failure, isSameFailure } from '../../core/reproduction.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { conclusionOfRun } from '../../rca/conclusion/conclusion.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
@@ -75,6 +75,6 @@ async function replayedCause(shrunk: Shrunk, context: Context): Promise<Cause | 
 /** By itself a report opens with the leading anomaly, so only another one needs a stored cause. */
 function lesserCause(stored: StoredRun, failure: Failure): Cause | undefined {
   const lead = leadingAnomaly(stored.result!.results);
-  const isLead = lead?.check.checker === failure.checker && lead.anomaly.type === failure.type;
+  const isLead = lead && isSameFailure({ ...lead.anomaly, checker: lead.check.checker }, failure);
   return isLead ? undefined : causeOfStored(stored, failure);
 }

@@ -64,9 +64,22 @@ describe('a run whose shrink is incomplete', () => {
     expect(pairs([found(KILL)], [tracked(null)])).toEqual([[shrunk, unshrunk]]);
   });
 
+  it('names an acknowledged failure with its crash, but none with another crash', () => {
+    const crashed = (message) => ({ ...UNEXPLAINED, crash: { source: 'exception', message, output: [] } });
+    const failure = signatureOf(crashed('no such user'), { ...KILL, faults: ['disk-full', 'kill'] }, '');
+    const run = { scenario: { nemeses: ['pause', 'kill', 'disk-full'] } };
+    const noteOf = (message) =>
+      unacknowledgedNote({ ...crashed(message), run }, [{ failure, reason: 'later' }]);
+    expect(noteOf('no such user')).toContain(`failure ${failure} has the same crash`);
+    expect(noteOf('no such order')).not.toContain('same crash');
+  });
+
   it('says why an acknowledgement of its anomaly type does not apply', () => {
     const acknowledged = [{ failure: shrunk, reason: 'later' }];
-    expect(unacknowledgedNote(UNEXPLAINED, acknowledged)).toContain('a larger "shrink"');
+    const noteWith = (nemeses) =>
+      unacknowledgedNote({ ...UNEXPLAINED, run: { scenario: { nemeses } } }, acknowledged);
+    expect(noteWith(['pause'])).toContain('a larger "shrink"');
+    expect(noteWith(['pause', 'kill'])).toContain(`failure ${shrunk} has the same anomaly type`);
     expect(unacknowledgedNote(found(null), acknowledged)).toContain('"--resume"');
     expect(unacknowledgedNote(found(null, { run: null }), acknowledged)).toContain('only a simulated run');
     expect(unacknowledgedNote({ ...UNEXPLAINED, id: 'kv-lost' }, acknowledged)).toBeNull();

@@ -6,17 +6,18 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { crashIdentity } from '../../core/crash.ts';
+import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { safePart } from '../../store/run-name.ts';
 import type { CheckerAnomaly } from '../../views/seed.ts';
 import type { FailureNeeds, TrackedFailure } from '../../views/suite-history.ts';
 import { isRecordOf, legacyMarker } from './legacy-signature.ts';
-import { type AnomalyIdentity, identityOf, isError, type UnitLine, type UnitResult } from './unit.ts';
+import { identityOf, isError, type UnitLine, type UnitResult } from './unit.ts';
 
 const DIGEST_CHARS = 6;
 
 /** One way in which a run fails. */
-export interface Symptom extends AnomalyIdentity {
+export interface Symptom extends Failure {
   /** Names the target, the workload and the anomaly. Several failures may share it. */
   readonly id: string;
   readonly subject: string;
@@ -33,7 +34,7 @@ export function subjectOf({ target, workload, bug }: Scenario): string {
   return `${target} ${workload}${bug === null ? '' : ` with bug ${bug}`}`;
 }
 
-function symptomOf(scenario: Scenario, anomaly: AnomalyIdentity, reason: string): Symptom {
+function symptomOf(scenario: Scenario, anomaly: Failure, reason: string): Symptom {
   const { target, workload, bug } = scenario;
   const { checker, type } = anomaly;
   const id = [target, workload, ...(bug === null ? [] : [bug]), checker, type].map(safePart).join('-');
@@ -109,6 +110,17 @@ export function isSignature(text: string): boolean {
 /** Whether the failure with this signature may be the cause of the symptom. */
 export function mayCause(signature: string, { id }: Symptom): boolean {
   return signature.startsWith(`${id}-`);
+}
+
+/** Whether the signature is that of the symptom, with some of these nemeses or none as what it needs. */
+export function isSignatureOf(signature: string, symptom: Symptom, nemeses: readonly string[]): boolean {
+  const subsets: string[][] = [[]];
+  for (const name of nemeses.filter((each) => signature.includes(safePart(each))).toSorted())
+    subsets.push(...subsets.map((subset) => [...subset, name]));
+  const needs = subsets.map((faults) => ({ faults, concurrency: false }));
+  return [...needs, { faults: [], concurrency: true }].some(
+    (each) => signatureOf(symptom, each, '') === signature,
+  );
 }
 
 export interface Identified extends Symptom {

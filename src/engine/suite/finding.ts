@@ -1,7 +1,7 @@
 /** Makes a finding of a failing run: stores the run, shrinks it, and determines what it needs. */
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
-import { DISK_MODEL, type Reproduction } from '../../core/reproduction.ts';
+import { asFailure, DISK_MODEL, type Reproduction } from '../../core/reproduction.ts';
 import { FILES, removeRun } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
@@ -17,12 +17,13 @@ import {
   type InvalidLine,
   isSameKind,
   kindOf,
+  markerOf,
   type Symptom,
   signatureOf,
   symptomOfLine,
   symptomsOf,
 } from './failure-kind.ts';
-import { type Evidence, identify } from './identify.ts';
+import { type Evidence, identify, type ShrinkResult } from './identify.ts';
 import type { KnownFailures } from './known.ts';
 import { attribute, type Lead, needsOf } from './needs.ts';
 import type { SuiteStore } from './suite-store.ts';
@@ -43,7 +44,6 @@ export interface Workbench {
 export function bareFinding(line: InvalidLine): Finding {
   const { cell, place, reproduce, scenario, run } = line;
   const symptom = symptomOfLine(line);
-  const { checker, type } = symptom;
   const bare = { ...symptom, cell, place, reproduce, needs: null, shrunk: null, kinds: [] };
   const signature = signatureOf(symptom, null, cell);
   if (run === undefined)
@@ -52,7 +52,7 @@ export function bareFinding(line: InvalidLine): Finding {
       signature,
       report: null,
       note: null,
-      run: keptRun({ scenario, failure: { checker, type } }),
+      run: keptRun({ scenario, failure: symptom }),
     };
   const note = 'a real run is shrunk by reruns, which a suite does not do; run "faultline explain" on it';
   return { ...bare, signature, report: `runs/${run}/${FILES.report}`, note, run: null };
@@ -85,7 +85,6 @@ export async function storeSighting(
   if (context.signal.aborted) removeRun(recorded.dir);
   const symptoms = symptomsOf(lead.scenario, recorded.seed.anomalies);
   const symptom = symptoms.find((each) => isSameKind(each, sighting.symptom)) ?? sighting.symptom;
-  const { checker, type } = symptom;
   const finding = {
     ...symptom,
     ...(await descriptionOf({ dir: recorded.dir, failure: symptom }, context)),
@@ -97,7 +96,7 @@ export async function storeSighting(
     report: reportOf(recorded, store),
     shrunk: null,
     note: null,
-    run: keptRun({ ...lead, failure: { checker, type } }),
+    run: keptRun({ ...lead, failure: symptom }),
     kinds: [],
     assertions: recorded.seed.assertions?.filter(({ status }) => status === 'failed') ?? [],
   };
@@ -114,8 +113,9 @@ export async function shrunkFinding(
   if (shrinkS === 0 || context.signal.aborted) return finding;
   try {
     const isFirst = anomaliesOf(recorded.result.results)[0]?.type === finding.type;
-    const anomaly = isFirst ? undefined : finding.type;
-    const request = { stored: readRun(recorded.dir), anomaly, budgetMs: shrinkS * 1000, jobs };
+    // Shrinking may follow an earlier violation instead, but a signature names one crash or assertion.
+    const failure = isFirst && markerOf(finding) === '' ? undefined : finding;
+    const request = { stored: readRun(recorded.dir), failure, budgetMs: shrinkS * 1000, jobs };
     const { shrinking, run } = await shrinkAndRecord(
       request,
       { runsDir: store.runsDir, report: true },
@@ -127,11 +127,7 @@ export async function shrunkFinding(
     }
     const { smallest, file, isMinimal, strictDisk } = shrinking;
     const diskNote = strictDisk === undefined ? null : `the failure ${strictDiskText(strictDisk)}`;
-    const needs = () =>
-      inStep(`finding the faults that ${finding.id} needs`, context, () =>
-        needsOf(smallest, readRun(run.dir).history, context),
-      );
-    const shrink = { isMinimal, nemeses: smallest.scenario.nemeses, needs };
+    const shrink = { ...progressOf(finding, smallest, run.dir, context), isMinimal };
     const symptoms = symptomsOf(smallest.scenario, anomaliesOf(run.result.results));
     // A seed can meet two bugs. The signature names the one that is left after shrinking, and so must this.
     const { reason, crash } = symptoms.find((each) => isSameKind(each, finding)) ?? finding;
@@ -150,23 +146,45 @@ export async function shrunkFinding(
     };
   } catch (thrown) {
     if (!(thrown instanceof FaultlineError)) throw thrown;
-    const causes = causesFor(finding, () => reproductionOf(readRun(recorded.dir)), workbench, context);
-    return { ...finding, ...(await identify(finding, { shrink: null, ...causes })), note: thrown.message };
+    const whole = () => reproductionOf(readRun(recorded.dir), finding);
+    // A shrink without time for one replay is an incomplete one whose smallest run is the whole run.
+    const isOutOfTime = thrown.code === 'no-time' && !context.signal.aborted;
+    const shrink = isOutOfTime ? progressOf(finding, whole(), recorded.dir, context) : null;
+    return {
+      ...finding,
+      ...(await identify(finding, { shrink, ...causesFor(finding, whole, workbench, context) })),
+      note: isOutOfTime
+        ? `shrinking could not replay the run once in ${shrinkS} s; raise "shrink"`
+        : thrown.message,
+    };
   }
 }
 
+/** An incomplete shrink that has got as far as `smallest`, whose run is stored in `dir`. */
+function progressOf({ id }: Finding, smallest: Reproduction, dir: string, context: Context): ShrinkResult {
+  const needs = () => needsOf(smallest, readRun(dir).history, context);
+  return {
+    isMinimal: false,
+    nemeses: smallest.scenario.nemeses,
+    needs: () => inStep(`finding the faults that ${id} needs`, context, needs),
+  };
+}
+
 function causesFor(
-  { id, cell }: Finding,
+  finding: Finding,
   leadOf: () => Lead,
   { store, known }: Workbench,
   context: Context,
 ): Omit<Evidence, 'shrink'> {
+  const { id, cell } = finding;
   const ofCell = store.triage.findings.filter((each) => each.cell === cell && each.needs !== null);
   return {
     causes: [...known.shrunk, ...ofCell],
     async causeAmong(candidates) {
       try {
-        const compare = () => attribute(leadOf(), { known: candidates, isStrict: false }, context);
+        // The most severe symptom of the run may be another crash or assertion.
+        const lead = { ...leadOf(), ...(markerOf(finding) !== '' && { symptom: finding }) };
+        const compare = () => attribute(lead, { known: candidates, isStrict: false }, context);
         return (await inStep(`comparing ${id} with the known failures`, context, compare)).cause;
       } catch (thrown) {
         if (thrown instanceof FaultlineError) return undefined;
@@ -200,7 +218,7 @@ export function keptRun({
 }: StoredFailingRun): StoredFailingRun {
   return {
     scenario,
-    failure,
+    failure: asFailure(failure),
     diskModel: DISK_MODEL,
     ...(plan && JSON.stringify(plan).length <= PLAN_CHARS_MAX && { plan }),
   };

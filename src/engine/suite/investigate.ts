@@ -1,5 +1,6 @@
 /** After all seeds have run, gives each cell that is not valid its own stored run, and names its failures. */
 import { hash } from 'node:crypto';
+import { asFailure } from '../../core/reproduction.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { displayPath } from '../../text/format.ts';
@@ -114,8 +115,7 @@ class Investigator {
   #filed(line: InvalidLine, lead: Lead, symptom: Symptom): Lead & { readonly file?: string } {
     const { scenario, plan } = lead;
     if (plan === undefined || plan === this.#leadOf(line).plan) return lead;
-    const failure = { checker: symptom.checker, type: symptom.type };
-    const text = reproductionText({ version: 1, scenario, plan, failure });
+    const text = reproductionText({ version: 1, scenario, plan, failure: asFailure(symptom) });
     const file = `${SUITE_FILES.runs}/${symptom.id}-${hash('sha256', text).slice(0, DIGEST_CHARS)}.json`;
     const written = this.#request.store.write(file, text);
     return { scenario: { ...scenario, file: displayPath(written) }, plan, file };

@@ -4,6 +4,7 @@ import {
   type Identified,
   isSameFailure,
   isSameKind,
+  isSignatureOf,
   legacySignatureOf,
   mayCause,
   type Signed,
@@ -109,9 +110,17 @@ export function unacknowledgedNote(
 ): string | null {
   if (found.needs !== null || !acknowledged.some(({ failure }) => mayCause(failure, found))) return null;
   if (found.run === null) return 'only a simulated run can match an acknowledged failure';
-  if (found.isUnexplained)
+  if (!found.isUnexplained)
+    return 'a failing seed was not investigated, so no acknowledgement applies; "--resume" continues with it';
+  const { nemeses } = found.run.scenario;
+  const alike = acknowledged.find(({ failure }) => isSignatureOf(failure, found, nemeses));
+  if (alike === undefined)
     return 'only a shrunk run can match an acknowledged failure; a larger "shrink" may identify this one';
-  return 'a failing seed was not investigated, so no acknowledgement applies; "--resume" continues with it';
+  const what = found.crash ? 'crash' : found.assertion === undefined ? 'anomaly type' : 'failed assertion';
+  return (
+    `the acknowledged failure ${alike.failure} has the same ${what}, ` +
+    'but only a shrunk run shows whether this one needs the same faults'
+  );
 }
 
 export class KnownFailures {

@@ -2,7 +2,7 @@
 import { NEMESIS_THREAD } from '../../core/context.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import type { Plan } from '../../core/plan.ts';
-import type { Reproduction } from '../../core/reproduction.ts';
+import { isSameFailure, type Reproduction } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
 import { withoutFaults } from '../../rca/planned-faults.ts';
@@ -37,7 +37,10 @@ export async function needsOf(
   if (faults.length > 0 || !hasOverlap(history)) return { faults, concurrency: false };
   for (const pause of PAUSES) {
     const outcome = await run({ scenario, plan: spaced(plan, history, pause), catalog, signal });
-    const fails = anomaliesOf(outcome.results).some(({ checker }) => checker === failure.checker);
+    // One bug often causes several anomaly types of one checker.
+    const fails = anomaliesOf(outcome.results).some((each) =>
+      isSameFailure(each, { ...failure, type: each.type }),
+    );
     if (fails && !hasOverlap(outcome.history)) return { faults, concurrency: false };
   }
   return { faults, concurrency: true };
@@ -65,7 +68,8 @@ export async function attribute(
   const { scenario } = lead;
   const outcome = await run({ ...lead, catalog, signal });
   const anomalies = anomaliesOf(outcome.results);
-  const [first] = symptomsOf(scenario, anomalies);
+  const all = symptomsOf(scenario, anomalies);
+  const first = lead.symptom ? all.find((each) => isSameKind(each, lead.symptom!)) : all[0];
   // One bug often causes an outage too.
   const symptoms = symptomsOf(
     scenario,

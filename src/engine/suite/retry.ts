@@ -5,7 +5,7 @@
 
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
-import { DISK_MODEL, type Baseline as VariantBaseline } from '../../core/reproduction.ts';
+import { asFailure, DISK_MODEL, type Baseline as VariantBaseline } from '../../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
@@ -138,14 +138,14 @@ async function findingOf(
   const symptoms = symptomsOf(shown.scenario, anomaliesOf(outcome.results));
   const own = symptoms.find((each) => isSameKind(each, failure));
   const symptom = own ?? symptoms[0]!;
-  const [{ plan }, { checker, type }] = [shown, symptom];
+  const { plan } = shown;
   const isExact = own !== undefined && now.runs === 0;
   const smallest = plan && {
     version: 1 as const,
     ...(isExact && known),
     ...shown,
     plan,
-    failure: { checker, type },
+    failure: asFailure(symptom),
     ...fingerprintField(outcome.nativeFiles),
     diskModel: DISK_MODEL,
   };
@@ -160,7 +160,7 @@ async function findingOf(
     ...{ cell, place: null, retryOf: failure.signature, report: null, shrunk: null, note: null, kinds: [] },
     ...(file && { file: name }),
     reproduce: reproduceCommand(lead.scenario),
-    run: keptRun({ ...lead, failure: { checker, type } }),
+    run: keptRun({ ...lead, failure: symptom }),
   };
   store.addTriage({ provisional: [provisional] });
   if (!request.known.isAcknowledged({ ...provisional, signature, needs })) request.onFailure();

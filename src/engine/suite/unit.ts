@@ -8,7 +8,6 @@ import { messageOf } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import type { Anomaly } from '../../core/verdict/verdict.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { FaultCoverage, SeedCoverage } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
@@ -46,16 +45,14 @@ export interface Unit {
   readonly spec?: SeedSpec;
 }
 
-/** What tells an anomaly from others. Releases up to 0.4.0 stored only its checker and its type. */
-export type AnomalyIdentity = Failure & Pick<Anomaly, 'crash' | 'assertion'>;
-
-export function identityOf({ checker, type, crash, assertion }: AnomalyIdentity): AnomalyIdentity {
+/** Unlike `asFailure`, this keeps the output of a crash, from which its legacy signature is computed. */
+export function identityOf({ checker, type, crash, assertion }: Failure): Failure {
   return { checker, type, ...(crash && { crash }), ...(assertion !== undefined && { assertion }) };
 }
 
 /** What is stored of a seed; of its anomalies, only the identity of the first of each type. */
 export type UnitResult = Omit<SeedResult, 'anomalies'> & {
-  readonly anomalies: readonly AnomalyIdentity[];
+  readonly anomalies: readonly Failure[];
   readonly wallMs: number;
   /** Name of its run directory, if it was stored as it ran. */
   readonly run?: string;
