@@ -83,9 +83,11 @@ export class SessionClient implements AsyncClient {
   }
 
   async #perform(op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
-    const { resources, pipeline } = this.#session;
+    const { resources, pipeline, misses } = this.#session;
     if (resources !== undefined) return resources.perform(this.#link, op, { signal });
     const attempt = await pipeline.perform(this.#link, op, { signal });
+    const learning = misses.learnAfter(attempt, () => new Link(this.#session, this.#link.node));
+    if (learning !== undefined) await learning;
     return withProvenOutcome(
       BACKGROUND_FUNCTIONS.includes(op.f) ? { ...attempt, isUnpolled: false } : attempt,
     );

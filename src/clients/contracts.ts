@@ -66,6 +66,8 @@ export const ACCOUNTS: readonly number[] = Array.from({ length: 8 }, (_, account
 export const BALANCE = 10;
 /** The number of keys that `counter` uses by default; `set` uses fewer. */
 export const FIXED_KEYS = 3;
+/** `register` never stops taking new keys. */
+export const LATE_KEY = 1000;
 
 /** The values of an invocation's placeholders. */
 export function argumentsOf({ f, key, value }: Invocation): Readonly<Record<string, unknown>> {

@@ -4,6 +4,7 @@ import { BadInputError, messageOf } from '../core/errors.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { argumentsOf, type ResultKind } from './contracts.ts';
+import type { OwnMisses } from './http/own-misses.ts';
 import { type Ending, type Exchange, Operation } from './operation.ts';
 import { pollingMs } from './polling.ts';
 import { type Connection, NotSent, Obstacle, type Request, type Response, type Step } from './protocol.ts';
@@ -43,12 +44,14 @@ export interface Call {
   readonly steps: readonly Step[];
   readonly values: Readonly<Record<string, unknown>>;
   readonly result?: ResultKind | undefined;
+  readonly misses?: OwnMisses | undefined;
 }
 
 /** What a link needs from its session. */
 export interface LinkSession {
   /** See `Session.beforeCall`. */
   readonly beforeCall?: (() => void) | undefined;
+  readonly misses?: OwnMisses | undefined;
   sectionOf(f: string): Section | undefined;
   resultKindOf(f: string): ResultKind | undefined;
   variables(node: ServerNode, values?: Call['values']): Variables;
@@ -107,6 +110,7 @@ export class Link {
       steps: section.operations.get(op.f)!,
       values: argumentsOf(op),
       result: this.#session.resultKindOf(op.f),
+      misses: this.#session.misses,
     }));
     return this.call(section, calls, limits, combine);
   }
@@ -154,11 +158,11 @@ export class Link {
       const connection = await this.#connection(section, signal);
       const work = async (isTransaction: boolean): Promise<Completion> => {
         const completions: Completion[] = [];
-        for (const { steps, values, result } of calls) {
+        for (const { values, ...call } of calls) {
           const variables = this.#session.variables(this.node, values);
           const mayHaveActed = operations.length > 0;
           operations.push(
-            new Operation({ steps, result, connection, variables, signal, exchanges, mayHaveActed, send }),
+            new Operation({ ...call, connection, variables, signal, exchanges, mayHaveActed, send }),
           );
           completions.push(await operations.at(-1)!.run(isTransaction));
           if (completions.at(-1)!.type !== 'ok') return completions.at(-1)!;

@@ -8,6 +8,7 @@ import { rejectCutBody } from './completeness.ts';
 import { matches, REJECTION_NAMES, REJECTIONS, type Rejection } from './condition.ts';
 import type { ResultKind } from './contracts.ts';
 import { graphqlRequest, isGraphql } from './graphql.ts';
+import type { OwnMisses } from './http/own-misses.ts';
 import { Pages } from './pages.ts';
 import { pauseMsAfter, pollingMs } from './polling.ts';
 import { type Connection, NotSent, type Request, type Response, type Step } from './protocol.ts';
@@ -45,6 +46,7 @@ export interface OperationOptions {
   readonly exchanges: Exchange[];
   /** An earlier part of the same transaction may have had an effect. */
   readonly mayHaveActed?: boolean;
+  readonly misses?: OwnMisses | undefined;
   /** Replaces `request.send()`. */
   send?(request: Request): Promise<Response>;
 }
@@ -108,12 +110,16 @@ export class Operation {
   ): Promise<{ readonly ended?: Completion; readonly value?: unknown }> {
     const kind = hasResult ? this.#options.result : undefined;
     const pages = new Pages(step, kind, this.#variables);
+    const { misses } = this.#options;
     let ended: Completion | undefined;
+    let last: Response;
     for (;;) {
       const { request, response } = await this.#poll(step, pages, hasResult);
+      last = response;
       const declared = this.#declaredMeaning(step, response);
       const isNotFound = declared === 'notFound';
       if ((declared === undefined || isNotFound) && pages.isPastEnd(response, isNotFound)) break;
+      if (isNotFound) misses?.checkMiss(step, response, this.#variables);
       this.ending = { step, response, isDeclared: declared !== undefined };
       ended = this.#endingOf(step, response, isTransaction);
       this.isUnpolled ||= response.status === 202 && step.expect === undefined;
@@ -124,6 +130,7 @@ export class Operation {
       if (kind === undefined) return {};
       if (!(await pages.add(resultOf(kind, step, response, this.#variables), response))) break;
     }
+    if (pages.endsByTrial) misses?.checkPageEnd(step, last, this.#variables);
     this.pages = pages.count;
     this.isPagingUntried = pages.isUntried;
     const { value } = pages;

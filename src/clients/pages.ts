@@ -71,6 +71,11 @@ export class Pages {
     return this.count <= 1 && (this.#isNumbered || !this.#hasSeenPointer);
   }
 
+  /** Whether only the response to a page after the last has ended a list with items. */
+  get endsByTrial(): boolean {
+    return this.#isNumbered && this.#pointerPath === undefined && this.count > 0;
+  }
+
   get value(): unknown {
     if (this.#values.length === 1) return this.#values[0];
     const canShift = this.#step.next === undefined && (this.#kind === 'elements' || this.#kind === 'records');

@@ -75,7 +75,7 @@ export class NotSent extends Error {}
 /** The server has responded, but in a way that keeps the client from testing it. */
 export class Obstacle extends Error {
   /** The error of the operation. */
-  readonly code: 'unauthenticated' | 'rate-limited' | 'response-too-large';
+  readonly code: 'unauthenticated' | 'rate-limited' | 'response-too-large' | 'foreign-response';
   readonly response: Response | undefined;
 
   constructor(code: Obstacle['code'], message: string, response?: Response) {

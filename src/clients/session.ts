@@ -7,6 +7,7 @@ import type { ServerAddress, ServerNode } from '../target/server-target.ts';
 import { runAfterStart } from './after-start.ts';
 import { SessionClient } from './client.ts';
 import { CONTRACTS, FIXED_KEYS, type ResultKind } from './contracts.ts';
+import { OwnMisses } from './http/own-misses.ts';
 import { SessionExpiry } from './http/session-expiry.ts';
 import { type Attempt, Link } from './link.ts';
 import type { Exchange } from './operation.ts';
@@ -43,6 +44,7 @@ export class Session implements ClientSession {
   /** The nodes that clients connect to, once `setUp` has been called. */
   nodes: readonly ServerNode[] = [];
   readonly expiry: SessionExpiry;
+  readonly misses: OwnMisses = new OwnMisses(this);
   readonly #opTimeoutMs: number | undefined;
   readonly #rateLimits = new Map<string, RateLimit>();
   readonly #secrets: Secrets;

@@ -32,6 +32,33 @@ it.each([
   for (const error of errors) expect(user.read('runs/latest/history.jsonl')).toContain(`"${error}"`);
 });
 
+const REGISTER = {
+  read: { request: 'GET /registers/{key}', notFound: 404 },
+  write: { request: 'PUT /registers/{key}', json: { value: '{value}' } },
+  cas: {
+    request: 'POST /registers/{key}',
+    json: { from: '{expected}', to: '{value}' },
+    notFound: 404,
+    preconditionFailed: 412,
+  },
+};
+
+it.each([
+  ['a missing key', '', { register: { http: REGISTER } }],
+  ['an empty last page', '', set({ read: 'GET /pages/{page}' })],
+  ['a missing last page', 'ends-with-404', set({ read: 'GET /pages/{page}' })],
+])("a gateway's 404 does not pass for %s", async (_, modes, clients) => {
+  const { exitCode, text, user } = await tested(`loses-replies ${modes}`, clients);
+  expect(exitCode, text).toBe(0);
+  const foreign = user.read('runs/latest/history.jsonl').match(/^.*"foreign-response".*$/gm);
+  expect(foreign.filter((line) => !line.includes('Not Found'))).toEqual([]);
+});
+
+it('a key that the application loses is found behind a gateway', async () => {
+  const { exitCode, text } = await tested('loses-replies loses-keys', { register: { http: REGISTER } });
+  expect(exitCode, text).toBe(1);
+});
+
 it('a delete that polls until its record is gone is definite', async () => {
   const steps = ['DELETE /items/{id}', { request: 'GET /items/{id}', until: 404 }];
   const items = { ...ITEMS.resources['/items'], delete: steps };

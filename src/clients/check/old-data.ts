@@ -1,10 +1,10 @@
 /** Looks for data that the check of the client or an earlier run has left, which no history could explain. */
 import type { Invocation } from '../../core/history/op.ts';
 import type { Misfit } from '../../target/described-client.ts';
+import { LATE_KEY } from '../contracts.ts';
 import type { Link } from '../link.ts';
 import type { Session } from '../session.ts';
 import { Dialogue, Ended } from './dialogue.ts';
-import { LATE_KEY } from './scripts.ts';
 
 /** Every run and every check writes some of the first keys. */
 const FIRST_KEYS = [0, 1, 2];

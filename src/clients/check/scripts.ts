@@ -2,14 +2,12 @@
 import type { Completion } from '../../core/history/op.ts';
 import { isRecord } from '../../core/record.ts';
 import type { Misfit } from '../../target/described-client.ts';
-import { ACCOUNTS, BALANCE } from '../contracts.ts';
+import { ACCOUNTS, BALANCE, LATE_KEY } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
 import type { Session } from '../session.ts';
 import { Dialogue, Ended, type Expectation } from './dialogue.ts';
 import { longList } from './long-list.ts';
 
-/** `register` never stops taking new keys. */
-export const LATE_KEY = 1000;
 /** A cache could keep the result of a first read, so that read has a key of its own where possible. */
 const UNWRITTEN_KEY = 1;
 const REPEATS = 'the workload repeats some operations on purpose';
