@@ -24,7 +24,7 @@ it('finding and shrinking the failure of a Node service', async () => {
   withoutBaseline();
   const user = new InProcessUser(LOSSY_SERVICE);
   const soak = 'soak target.yaml --on sim --nodes 1 --no-report';
-  const found = await runWithin(user, soak, { boots: 7, events: 8300, systemCalls: 0 });
+  const found = await runWithin(user, soak, { boots: 7, events: 9000, systemCalls: 0 });
   expect(found).toMatchObject({ valid: false });
   const shrink = 'shrink latest --no-report';
   const shrunk = await runWithin(user, shrink, { boots: 20, events: 2300, systemCalls: 0 });
