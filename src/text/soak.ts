@@ -132,7 +132,8 @@ function headline(soak: SoakResult, paint: Painter): string {
   const { subject, results, totals, valid } = soak;
   const verdict = paint.verdict(qualifiedVerdict(valid, results), valid);
   const little = littleTested(soak);
-  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${little ? `; ${little.message}` : ''}${untriedText(soak)}`;
+  const caveats = `${little ? `; ${little.message}` : ''}${untriedText(soak)}`;
+  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${caveats}`;
 }
 
 function littleTested({ summary }: SoakResult): Warning | undefined {

@@ -42,7 +42,8 @@ export const soak: Command = async (options, session) => {
     },
     context,
   );
-  terminal.print(soakLines(result, terminal.paint, isVerbose || options.has('functions-of')));
+  const wantsCoverage = lcov !== undefined || options.has('functions-of');
+  terminal.print(soakLines(result, terminal.paint, isVerbose || wantsCoverage));
   if (result.failure !== null) terminal.print(endingLines(result.failure));
   if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
   return {
