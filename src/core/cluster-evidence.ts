@@ -1,10 +1,12 @@
 /** What only a cluster knows about the run on it. */
+
 import type { FileCoverage } from './code-coverage.ts';
 import type { FileCallCounts } from './file-calls.ts';
-import type { HostLookup, NativeInput } from './fingerprint.ts';
+import type { FileDigest, HostLookup, NativeInput } from './fingerprint.ts';
 import type { NodeFacts } from './node-facts.ts';
+import type { EgressEvidence } from './verdict/egress.ts';
 import type { RunEvidence } from './verdict/run-evidence.ts';
-import type { CheckResult } from './verdict/verdict.ts';
+import type { CheckResult, TimeSpan } from './verdict/verdict.ts';
 
 type StoredField = 'lastWords' | 'heldUp' | 'starved' | 'egress' | 'undecodedLinks';
 
@@ -28,4 +30,51 @@ export interface ClusterEvidence {
   readonly nativeFiles?: readonly NativeInput[];
   /** The real paths that simulated programs have looked up. */
   readonly hostLookups?: readonly HostLookup[];
+}
+
+/** How earlier releases returned a cluster's evidence. Add new evidence to `ClusterEvidence`. */
+export interface SeparateEvidence {
+  /** @deprecated Use `evidence`. */
+  lastWords?(): readonly string[];
+  /** @deprecated Use `evidence`. */
+  readonly heldUp?: string | undefined;
+  /** @deprecated Use `evidence`. */
+  readonly starved?: readonly TimeSpan[];
+  /** @deprecated Use `evidence`. */
+  readonly egress?: EgressEvidence | undefined;
+  /** @deprecated Use `evidence`. */
+  readonly undecodedLinks?: NonNullable<RunEvidence['undecodedLinks']>;
+  /** @deprecated Use `evidence`. */
+  codeCoverage?(): readonly FileCoverage[];
+  /** @deprecated Use `evidence`. */
+  nodeFacts?(): readonly NodeFacts[] | undefined;
+  /** @deprecated Use `evidence`. */
+  readonly fileCalls?: FileCallCounts;
+  /** @deprecated Use `evidence`. */
+  nativeFiles?(): readonly string[];
+  /** @deprecated Use `evidence`. */
+  readonly inputDigests?: readonly FileDigest[];
+  /** @deprecated Use `evidence`. */
+  hostLookups?(): readonly HostLookup[];
+  /** @deprecated Use `evidence`. */
+  diskReach?(): CheckResult | undefined;
+  /** @deprecated Use `evidence`. */
+  unsyncedData?(): CheckResult | undefined;
+  /** @deprecated Use `evidence`. */
+  simulatorGaps?(): CheckResult | undefined;
+}
+
+export function gatheredEvidence(cluster: SeparateEvidence): ClusterEvidence {
+  const { heldUp, starved, egress, undecodedLinks, fileCalls, inputDigests = [] } = cluster;
+  return {
+    stored: { heldUp, starved, egress, undecodedLinks, lastWords: cluster.lastWords?.() },
+    diskReach: cluster.diskReach?.(),
+    unsyncedData: cluster.unsyncedData?.(),
+    simulatorGaps: cluster.simulatorGaps?.(),
+    code: cluster.codeCoverage?.() ?? [],
+    nodeFacts: cluster.nodeFacts?.(),
+    ...(fileCalls && { fileCalls }),
+    nativeFiles: [...(cluster.nativeFiles?.() ?? []), ...inputDigests],
+    hostLookups: cluster.hostLookups?.() ?? [],
+  };
 }

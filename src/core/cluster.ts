@@ -4,27 +4,22 @@
  */
 
 import type { Client } from './client.ts';
-import type { ClusterEvidence } from './cluster-evidence.ts';
-import type { FileCoverage } from './code-coverage.ts';
+import type { ClusterEvidence, SeparateEvidence } from './cluster-evidence.ts';
 import type { ClusterView } from './context.ts';
 import type { Crash } from './crash.ts';
 import type { Eventual } from './eventual.ts';
 import type { StepFault } from './faults/protocol-step.ts';
 import type { ProxyOutage } from './faults/proxy-outage.ts';
 import type { TriggerSource } from './faults/trigger.ts';
-import type { FileCallCounts } from './file-calls.ts';
-import type { FileDigest, HostLookup } from './fingerprint.ts';
 import type { NewOp } from './history/history.ts';
 import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
-import type { NodeFacts } from './node-facts.ts';
 import type { Time } from './time.ts';
 import type { RecordedTraffic } from './traffic.ts';
 import type { Checker } from './verdict/checker.ts';
-import type { EgressEvidence } from './verdict/egress.ts';
-import type { CheckResult, TimeSpan } from './verdict/verdict.ts';
+import type { CheckResult } from './verdict/verdict.ts';
 
 /**
  * What a nemesis needs. `membership`, `disk.loss` and failpoints come from the target, the others from the
@@ -439,38 +434,6 @@ export interface Recovery {
   beforeLastHeal?(): void;
   /** Yields further evidence for the heal. `isLast`: no other fault is active. */
   afterHeal(isLast: boolean): Eventual<Effect['evidence']>;
-}
-
-/** How earlier releases returned a cluster's evidence. Add new evidence to `ClusterEvidence`. */
-interface SeparateEvidence {
-  /** @deprecated Use `evidence`. */
-  lastWords?(): readonly string[];
-  /** @deprecated Use `evidence`. */
-  readonly heldUp?: string | undefined;
-  /** @deprecated Use `evidence`. */
-  readonly starved?: readonly TimeSpan[];
-  /** @deprecated Use `evidence`. */
-  readonly egress?: EgressEvidence | undefined;
-  /** @deprecated Use `evidence`. */
-  readonly undecodedLinks?: readonly Required<Link>[];
-  /** @deprecated Use `evidence`. */
-  codeCoverage?(): readonly FileCoverage[];
-  /** @deprecated Use `evidence`. */
-  nodeFacts?(): readonly NodeFacts[] | undefined;
-  /** @deprecated Use `evidence`. */
-  readonly fileCalls?: FileCallCounts;
-  /** @deprecated Use `evidence`. */
-  nativeFiles?(): readonly string[];
-  /** @deprecated Use `evidence`. */
-  readonly inputDigests?: readonly FileDigest[];
-  /** @deprecated Use `evidence`. */
-  hostLookups?(): readonly HostLookup[];
-  /** @deprecated Use `evidence`. */
-  diskReach?(): CheckResult | undefined;
-  /** @deprecated Use `evidence`. */
-  unsyncedData?(): CheckResult | undefined;
-  /** @deprecated Use `evidence`. */
-  simulatorGaps?(): CheckResult | undefined;
 }
 
 export interface Cluster extends SeparateEvidence {

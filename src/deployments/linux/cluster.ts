@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, Link, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
-import type { ClusterEvidence } from '../../core/cluster-evidence.ts';
+import { type ClusterEvidence, gatheredEvidence } from '../../core/cluster-evidence.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { type Crash, handlerCrash } from '../../core/crash.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
@@ -168,10 +168,7 @@ export class RealCluster implements Cluster {
   }
 
   evidence(): ClusterEvidence {
-    const { heldUp, starved, egress, undecodedLinks } = this;
-    const stored = { heldUp, starved, egress, undecodedLinks, lastWords: this.lastWords() };
-    const diskReach = this.#backend.fileView?.diskReach;
-    return { stored, diskReach, unsyncedData: this.unsyncedData(), nodeFacts: this.nodeFacts() };
+    return { ...gatheredEvidence(this), diskReach: this.#backend.fileView?.diskReach };
   }
 
   get starved(): readonly TimeSpan[] {

@@ -2,7 +2,7 @@
 
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from '../../core/cluster.ts';
-import type { ClusterEvidence } from '../../core/cluster-evidence.ts';
+import { type ClusterEvidence, gatheredEvidence } from '../../core/cluster-evidence.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import type { FileCallCounts } from '../../core/file-calls.ts';
@@ -149,17 +149,7 @@ export class SimCluster implements Cluster {
   }
 
   evidence(): ClusterEvidence {
-    return {
-      stored: { lastWords: this.lastWords() },
-      diskReach: this.diskReach(),
-      unsyncedData: this.unsyncedData(),
-      simulatorGaps: this.simulatorGaps(),
-      code: this.codeCoverage(),
-      nodeFacts: this.nodeFacts(),
-      fileCalls: this.fileCalls,
-      nativeFiles: [...this.nativeFiles(), ...this.inputDigests],
-      hostLookups: this.hostLookups(),
-    };
+    return gatheredEvidence(this);
   }
 
   codeCoverage(): readonly FileCoverage[] {

@@ -1,7 +1,7 @@
 /** The fifth phase of a run: collect what the journal and the closed cluster know into one record. */
 
 import type { Cluster } from '../../core/cluster.ts';
-import type { ClusterEvidence } from '../../core/cluster-evidence.ts';
+import { type ClusterEvidence, gatheredEvidence } from '../../core/cluster-evidence.ts';
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import type { NodeOutage } from '../../core/outage.ts';
 import { isShrunk } from '../../core/scenario.ts';
@@ -46,7 +46,13 @@ export async function collect(
   const { cluster, parts, catalog, journal, mask } = system;
   const { history, logs } = journal;
   const scenario = round.load.wait.finalScenario();
-  const { stored = {}, diskReach, unsyncedData, simulatorGaps, ...measured } = cluster.evidence?.() ?? {};
+  const {
+    stored = {},
+    diskReach,
+    unsyncedData,
+    simulatorGaps,
+    ...measured
+  } = cluster.evidence?.() ?? gatheredEvidence(cluster);
   const evidence = { ...runEvidence(system, round), ...withoutEmptyFields(stored), ...inherited };
   const faults = journal.faults();
   const listed = scenario === system.scenario ? parts.checkers : await checkersOf(scenario, catalog);
