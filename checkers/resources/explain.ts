@@ -10,7 +10,7 @@ import {
   type WeakerPromise,
 } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
-import { abridged, clockFor, counted, fitting } from '../lib/wording.ts';
+import { abridged, clockFor, counted, fitting, listed } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
 import { adviceSentences, faultName, suspectFaults } from './advice.ts';
 import type { AnomalyType } from './anomalies.ts';
@@ -77,7 +77,7 @@ export interface ResourceDetail {
 }
 
 /** `culprit` and `against` name those operations, `got` and `had` are their values of the field. */
-type Words = Readonly<Record<'culprit' | 'against' | 'got' | 'had' | 'otherId', string>> & {
+type Words = Readonly<Record<'culprit' | 'against' | 'got' | 'had' | 'otherId' | 'result', string>> & {
   /** Whether `against` is a write. */
   readonly wrote: boolean;
 };
@@ -98,7 +98,7 @@ const SENTENCES = {
   winners: (w: Words) => `${w.against} and ${w.culprit} required the same version, and both succeeded`,
   rejected: (w: Words) => `${w.culprit} returned ${w.got} from ${w.against}, which was reported as failed`,
   unwritten: (w: Words) => `${w.culprit} returned ${w.got}, which no client had written to this record`,
-  unordered: (w: Words) => `no order of the operations on the record explains the result of ${w.culprit}`,
+  unordered: (w: Words) => `no order of the operations on the record explains that ${w.culprit} ${w.result}`,
   copied: (w: Words) =>
     `one create made two records: ${w.culprit} returned this one, and ${w.against} returned id ${w.otherId}`,
   reused: (w: Words) =>
@@ -189,8 +189,20 @@ function contradiction(history: History, finding: Finding, name: typeof describe
     got: value(culprit.ifMatch ?? culprit),
     had: value(against),
     otherId,
+    result: resultText(culprit),
     wrote: !isObservation(against),
   });
+}
+
+function resultText(access: Access): string {
+  const values = valuesText(access.fields);
+  if (isObservation(access)) return access.fields === null ? 'did not find it' : `returned ${values || 'it'}`;
+  return values ? `wrote ${values}` : 'succeeded';
+}
+
+/** No value is left out, because any of them may be the one that contradicts another step. */
+function valuesText(fields: ReadFields | null): string {
+  return listed(Object.entries(fields ?? {}).map(([field, mark]) => `${field} ${markText(mark)}`));
 }
 
 function witnessRows(history: History, finding: Finding): WitnessRow[] {
@@ -245,9 +257,7 @@ function stepSentence(history: History, row: WitnessRow, clock: (index: number) 
   const end = history.pairOf(op);
   const when = outcome === 'info' ? `At ${clock(op)}` : `From ${clock(op)} to ${clock(end)}`;
   const subject = `${when}, ${describeOp(history, op)}`;
-  const values = abridged(
-    Object.entries(row.fields ?? {}).map(([field, mark]) => `${field} ${markText(mark)}`),
-  );
+  const values = valuesText(row.fields);
   const record = values ? `id ${id} with ${values}` : `id ${id}`;
   if (kind === 'read' || kind === 'list' || kind === 'miss')
     return `${subject} ${row.fields === null ? 'did not find' : 'returned'} ${record}.`;

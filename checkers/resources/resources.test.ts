@@ -104,6 +104,12 @@ describe('anomalies', () => {
     ]);
   });
 
+  it('have the values of a result that no order explains', () => {
+    const [anomaly] = check([create(), [update(note(2)), read(note(2, 1))]]).anomalies;
+    expect(anomaly!.message).toMatch(/no order .* returned title #2 and text #1$/);
+    expect(anomaly!.steps!.join()).toMatch(/wrote title #2 and text #2.*with title #2 and text #1/);
+  });
+
   it('name the missed write, although a later write of another field has survived', () => {
     const script = [create(), update({ text: 2 }), update({ title: 3 }), read(note(3, 1))];
     expect(check(script).anomalies[0]).toMatchObject({ ops: [0, 2, 4, 6], missedOp: 2 });

@@ -59,7 +59,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   );
   checkDeployment({ target: target.plugin, deployment });
   const setup = { target: target.plugin, deployment, workload: workload.name };
-  for (const nemesis of nemeses) checkCapabilities(nemesis, setup);
+  for (const nemesis of nemeses) await checkCapabilities(nemesis, setup, () => catalog.all('deployment'));
   const layout = layoutOf(target.plugin, scenario.nodes, settingValues(scenario.settings));
   const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });
   const capabilities = capabilitiesOf(setup);

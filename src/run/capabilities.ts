@@ -117,7 +117,11 @@ const OF_TARGETS: Readonly<Partial<Record<Capability, string>>> = {
 };
 
 /** Rejects an unsupported nemesis before anything starts. */
-export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): void {
+export async function checkCapabilities(
+  nemesis: Nemesis,
+  setup: TargetDeployment,
+  deployments: () => Promise<readonly Deployment[]>,
+): Promise<void> {
   const { target, deployment } = setup;
   const known = capabilitiesOf(setup);
   const lacking = nemesis.needs.filter((need) => !known.includes(need));
@@ -162,6 +166,27 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
     reason !== undefined
       ? `the nemesis "${nemesis.name}" needs a target ${reason}, and those of "${target.name}" cannot; leave it out`
       : `the nemesis "${nemesis.name}" needs ${lacking.join(' and ')}, which the deployment "${deployment.name}" cannot do${what}; ` +
-        'leave it out, or choose another deployment ("faultline list deployments --details" shows what each can do)';
+        `leave it out${otherDeployments(nemesis, setup, await deployments())}`;
   throw new BadInputError('no-capability', message);
+}
+
+/** Names the deployments that can run the target under the nemesis. */
+function otherDeployments({ needs }: Nemesis, setup: TargetDeployment, all: readonly Deployment[]): string {
+  const able = all.filter((deployment) => {
+    const other = { ...setup, deployment };
+    return needs.every((need) => capabilitiesOf(other).includes(need)) && canRun(other);
+  });
+  if (able.length === 0) return ', because no deployment can do that to this target';
+  return `, or use ${able.map(({ name }) => `--on ${name}`).join(' or ')}`;
+}
+
+function canRun(setup: TargetDeployment): boolean {
+  if (setup.deployment.needsCompose === true && setup.target.kind !== 'compose') return false;
+  try {
+    checkDeployment(setup);
+    return true;
+  } catch (error) {
+    if (error instanceof BadInputError) return false;
+    throw error;
+  }
 }

@@ -71,6 +71,9 @@ it('ignores the case of a name, unless a step has that exact name', () => {
 it('says what a fault that missed could have hit', () => {
   expect(aim('COMIT', postgres('COMMIT')).reason).toMatch(/the steps so far were "COMMIT", "startup"$/);
   expect(aim('COMMIT', postgres('COMMIT'), 'db').reason).toMatch(/occurred only on api$/);
+  expect(aim('*', postgres('COMMIT'), 'db').reason).toMatch(
+    /steps occurred only on api, .* sends the request/,
+  );
 });
 
 it.each(['api-1 api-2 worker-1 worker-2 cron', 'z y x w v', 'n1 n2 n3 n4 n5'])(

@@ -111,6 +111,12 @@ function startsInAnyCase(name: string, prefix: string): boolean {
 /** If the fault's nodes never had its step, the reason tells the user what to aim at instead. */
 function missReason({ step, nodes, phase }: StepFault, seen: readonly ProtocolStep[]): string {
   const reason = `no ${phase === undefined ? 'request' : AWAITED[phase]} matched in time`;
+  const active = new Set(seen.map(({ node }) => node));
+  if (step === ANY_STEP && active.size > 0 && !nodes.some((node) => active.has(node)))
+    return (
+      `${reason}; steps occurred only on ${[...active].join(', ')}, because a step belongs to ` +
+      'the node that sends the request, or that a client calls'
+    );
   const owners = new Set(seen.filter(({ name }) => startsInAnyCase(name, step)).map(({ node }) => node));
   if (
     step === ANY_STEP ||
