@@ -4,8 +4,7 @@ import { BadInputError, messageOf } from '../core/errors.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { argumentsOf, type ResultKind } from './contracts.ts';
-import type { OwnMisses } from './http/own-misses.ts';
-import { type Ending, type Exchange, Operation } from './operation.ts';
+import { type Ending, type Exchange, type MissCheck, Operation } from './operation.ts';
 import { pollingMs } from './polling.ts';
 import { type Connection, NotSent, Obstacle, type Request, type Response, type Step } from './protocol.ts';
 import { type RateLimit, TOO_MANY_REQUESTS } from './rate-limit.ts';
@@ -44,14 +43,14 @@ export interface Call {
   readonly steps: readonly Step[];
   readonly values: Readonly<Record<string, unknown>>;
   readonly result?: ResultKind | undefined;
-  readonly misses?: OwnMisses | undefined;
+  readonly misses?: MissCheck | undefined;
 }
 
 /** What a link needs from its session. */
 export interface LinkSession {
   /** See `Session.beforeCall`. */
   readonly beforeCall?: (() => void) | undefined;
-  readonly misses?: OwnMisses | undefined;
+  readonly misses?: MissCheck | undefined;
   sectionOf(f: string): Section | undefined;
   resultKindOf(f: string): ResultKind | undefined;
   variables(node: ServerNode, values?: Call['values']): Variables;

@@ -8,7 +8,6 @@ import { rejectCutBody } from './completeness.ts';
 import { matches, REJECTION_NAMES, REJECTIONS, type Rejection } from './condition.ts';
 import type { ResultKind } from './contracts.ts';
 import { graphqlRequest, isGraphql } from './graphql.ts';
-import type { OwnMisses } from './http/own-misses.ts';
 import { Pages } from './pages.ts';
 import { pauseMsAfter, pollingMs } from './polling.ts';
 import { type Connection, NotSent, type Request, type Response, type Step } from './protocol.ts';
@@ -36,6 +35,12 @@ export interface Ending {
   readonly isDeclared: boolean;
 }
 
+/** Each method throws if a gateway may have sent the response in place of the application. */
+export interface MissCheck {
+  checkMiss(step: Step, response: Response, variables: Variables): void;
+  checkPageEnd(step: Step, response: Response, variables: Variables): void;
+}
+
 export interface OperationOptions {
   readonly steps: readonly Step[];
   readonly result?: ResultKind | undefined;
@@ -46,7 +51,7 @@ export interface OperationOptions {
   readonly exchanges: Exchange[];
   /** An earlier part of the same transaction may have had an effect. */
   readonly mayHaveActed?: boolean;
-  readonly misses?: OwnMisses | undefined;
+  readonly misses?: MissCheck | undefined;
   /** Replaces `request.send()`. */
   send?(request: Request): Promise<Response>;
 }

@@ -9,18 +9,23 @@
 import type { Invocation } from '../../core/history/op.ts';
 import { alternativesOf, matches } from '../condition.ts';
 import { CONTRACTS, LATE_KEY } from '../contracts.ts';
-import type { Attempt, Link } from '../link.ts';
+import type { Attempt, Link, LinkSession } from '../link.ts';
+import type { MissCheck } from '../operation.ts';
 import { Obstacle, type Response, type Step } from '../protocol.ts';
 import { commonShape, hasShape, MISSING_STATUSES, type Miss } from '../resources/not-found-shapes.ts';
-import type { Session } from '../session.ts';
 import { placeholdersIn, type Variables } from '../template.ts';
 
 /** The words in which these responses differ, such as a trace id, are not part of the shape. */
 const SAMPLES_MAX = 3;
 const PROBE_TIMEOUT_MS = 1000;
 
-export class OwnMisses {
-  readonly #session: Session;
+interface MissSession extends Pick<LinkSession, 'sectionOf'> {
+  readonly mapping: { readonly workload: string };
+  readonly keys: readonly number[];
+}
+
+export class OwnMisses implements MissCheck {
+  readonly #session: MissSession;
   /** By step, its latest responses with a missing key, until the shapes are learned. */
   readonly #samples = new Map<Step, Miss[]>();
   /** By step, the shapes of the page after the last. The list is empty if that page is no 404. */
@@ -28,7 +33,7 @@ export class OwnMisses {
   #shapes: readonly string[] | undefined;
   #learning: Promise<void> | undefined;
 
-  constructor(session: Session) {
+  constructor(session: MissSession) {
     this.#session = session;
   }
 
