@@ -36,6 +36,7 @@ const UNNAMED_FIELDS = [
   'removed',
   'unacknowledged',
   'transaction',
+  'statement',
   'run',
 ] as const;
 

@@ -100,13 +100,13 @@ export class Outcomes {
   #unstated = 0;
   #errors = 0;
   #failedReads = 0;
-  readonly #readErrors: ReadErrors;
+  readonly readErrors: ReadErrors;
   #firstError: unknown;
 
   constructor(mapping: Mapping, line: () => number) {
     this.#mapping = mapping;
     this.#line = line;
-    this.#readErrors = new ReadErrors(mapping, line);
+    this.readErrors = new ReadErrors(mapping, line);
   }
 
   /** What the outcomes leave open. */
@@ -121,7 +121,7 @@ export class Outcomes {
       }));
       return { message: `${message}; pass ${choice ?? ofFailure}`, line, answers, needsAllAnswers: true };
     });
-    return [...this.#flagQuestions(), ...unclear, ...this.#readErrors.questions()];
+    return [...this.#flagQuestions(), ...unclear, ...this.readErrors.questions()];
   }
 
   /** A flag with an unknown name may be the outcome of the calls that have no other. */
@@ -164,7 +164,7 @@ export class Outcomes {
     const noKey = signals.find(({ meaning }) => meaning === 'absent' && isRead(f));
     const decisive = this.#decisive(noKey === undefined ? counted : [...counted, noKey], error);
     const signal = decisive && this.#uncontested(f, decisive, counted, result);
-    const meaning = this.#readErrors.meaningOf(f, signal?.meaning ?? 'ok', { error, result });
+    const meaning = this.readErrors.meaningOf(f, signal?.meaning ?? 'ok', { error, result });
     if (meaning === 'ok') this.#inspectSuccess(f, cells, signal !== undefined, result);
     if (meaning === 'error') this.#countError(f, error ?? signal!.cell.value);
     if (meaning === 'failed') this.#addUnclear(f, signal!.cell);

@@ -7,8 +7,8 @@ import { excerpt } from '../store/line-error.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import { isBlank } from './mapping/profile.ts';
 import type { Question } from './mapping/question.ts';
-import { type Meaning, meaningOfWord, saysInterrupted, wordOf } from './outcome-words.ts';
-import { isRead } from './vocabulary.ts';
+import { type Meaning, meaningOfWord, saysInterrupted, saysNoKey, wordOf } from './outcome-words.ts';
+import { isOverwrite, isRead } from './vocabulary.ts';
 
 /**
  * For `--outcomes`: every error of a read that may be a response. Errors that quote their key are too many to
@@ -26,6 +26,7 @@ export class ReadErrors {
   readonly #ofReads = new Map<string, { readonly error: unknown; readonly line: number }>();
   readonly #ofUpdates = new Set<string>();
   #hasEmptyReads = false;
+  #failedLookup: Question | undefined;
 
   constructor(mapping: Mapping, line: () => number) {
     this.#mapping = mapping;
@@ -51,7 +52,28 @@ export class ReadErrors {
     return meaning;
   }
 
+  /**
+   * In Jepsen's form, a read of type `fail` has observed nothing. If its error says that a register is
+   * missing, it may have observed just that. Returns whether the user has said so.
+   */
+  isAbsence(f: unknown, error: unknown): boolean {
+    const mapping = this.#mapping;
+    if (!isRead(f) || isBlank(error) || !mapping.hasJepsenForm || !saysNoKey(wordOf(error))) return false;
+    const given = mapping.words.get(READ_ERROR);
+    if (given === undefined && [...mapping.clientFunctions].some((each) => isOverwrite(mapping.kindOf(each))))
+      this.#failedLookup ??= {
+        message: `a read fails with ${excerpt(JSON.stringify(error))}, so it may have seen that the key is missing`,
+        line: this.#line(),
+        answers: [
+          { options: { outcomes: { [READ_ERROR]: 'fail' } }, isLiteral: true, isAssumed: true },
+          { options: { outcomes: { [READ_ERROR]: 'absent' } } },
+        ],
+      };
+    return given === 'absent';
+  }
+
   questions(): Question[] {
+    if (this.#failedLookup !== undefined) return [this.#failedLookup];
     const own = [...this.#ofReads].filter(([word]) => !this.#ofUpdates.has(word));
     if (own.length === 0 || this.#hasEmptyReads) return [];
     const [[first, { error, line }]] = own as [(typeof own)[number]];

@@ -81,8 +81,7 @@ interface Event {
   line?: number;
   file?: number;
   readonly isFinal?: boolean;
-  /** Identifies the transaction of a statement in the whole file. */
-  readonly transaction?: string | undefined;
+  readonly statement?: Omit<StatementSource, 'line'> | undefined;
 }
 
 type Interval = readonly [start: number, end: number | undefined];
@@ -266,10 +265,15 @@ export class Records implements RecordSink {
   }
 
   /** Each client may number its own transactions. */
-  #transactionOf(record: OpFields | undefined): string | undefined {
+  #statementOf(record: OpFields | undefined): Event['statement'] {
     if (this.#statements === undefined || record === undefined) return undefined;
-    const id = this.#mapping.get('transaction', record);
-    return isBlank(id) ? undefined : valueId([this.#file, this.#mapping.get('process', record), id]);
+    const [id, number] = [this.#mapping.get('transaction', record), this.#mapping.get('statement', record)];
+    if (isBlank(id)) return undefined;
+    const transaction = valueId([this.#file, this.#mapping.get('process', record), id]);
+    if (isBlank(number)) return this.#mapping.has('statement') ? undefined : { transaction };
+    if (!Number.isFinite(Number(number)))
+      throw new LineError(`"statement" is ${excerpt(JSON.stringify(number))}; it must be a number`);
+    return { transaction, number: Number(number) };
   }
 
   /** The timestamp of a call that ran on its own serves as its start and its end. */
@@ -399,11 +403,12 @@ export class Records implements RecordSink {
       this.note(`info lines of ${excerpt(f)} have no invocation and no value, and are skipped`);
       return;
     }
+    const isAbsent = type === 'fail' && isClient && this.#outcomes.readErrors.isAbsence(f, fields.error);
     const event: Event = {
-      type,
+      type: isAbsent ? 'ok' : type,
       process,
       f,
-      value: fields.value,
+      value: isAbsent ? (fields.value ?? null) : fields.value,
       argument: fields.argument,
       key: fields.key,
       error: fields.error,
@@ -411,7 +416,7 @@ export class Records implements RecordSink {
       exchanges: record?.exchanges,
       time: this.#timeOf(fields.time),
       isFinal: record?.['final?'] === true || this.#isFinalPhase,
-      transaction: this.#transactionOf(record),
+      statement: this.#statementOf(record),
     };
     if (isClient) this.#inspect(event, fields, record);
     if (this.#orderedBy === 'times') {
@@ -509,7 +514,7 @@ export class Records implements RecordSink {
     intake.add(event);
     // A fault may add two events.
     while (this.#statements !== undefined && this.#statements.length < intake.length)
-      this.#statements.push({ transaction: event.transaction, line: event.line ?? this.#options.line() });
+      this.#statements.push({ ...event.statement, line: event.line ?? this.#options.line() });
     this.#options.onEvent?.(intake.length - 1, event.line ?? this.#options.line());
     if (intake.tuples.hasMisfit) this.#misfitLine ??= event.line ?? this.#options.line();
   }
@@ -595,7 +600,7 @@ export class Records implements RecordSink {
       time: start,
       line,
       file: this.#file,
-      transaction: this.#transactionOf(record),
+      statement: this.#statementOf(record),
     };
     const completion = { ...invocation, type: outcome, value: result, error, time: end! };
     this.#calls.push([invocation, end === undefined ? undefined : completion]);

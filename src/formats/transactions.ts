@@ -10,7 +10,10 @@ import { argumentOf, typeNamed } from './vocabulary.ts';
 
 /** Where an event came from. A statement without an id is a transaction of its own. */
 export interface StatementSource {
-  readonly transaction: string | undefined;
+  /** Identifies the transaction in the whole file. */
+  readonly transaction?: string | undefined;
+  /** The number of the statement in its transaction. One that does not rise starts the next transaction. */
+  readonly number?: number;
   readonly line: number;
 }
 
@@ -91,7 +94,10 @@ export class Transactions {
     for (let i = 0; i < history.length; i++) {
       if (history.typeAt(i) !== 'invoke' || !history.isClient(i)) continue;
       const [id, boundary] = [this.#sources[i]!.transaction, this.#boundaryAt(i)];
-      const statements = (boundary === 'begin' ? undefined : open.get(id)) ?? [];
+      const current = open.get(id) ?? [];
+      const [number, previous] = [i, current.at(-1) ?? i].map((each) => this.#sources[each]!.number);
+      const isFirst = boundary === 'begin' || (number !== undefined && number <= previous!);
+      const statements = isFirst ? [] : current;
       if (statements.push(i) === 1) all.push(statements);
       if (boundary === 'commit' || boundary === 'abort') open.delete(id);
       // In a file that records each BEGIN, a statement without one commits by itself.

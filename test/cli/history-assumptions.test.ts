@@ -284,6 +284,30 @@ describe('a transaction id', () => {
   });
 });
 
+it('finds transactions by the numbers of their statements, but not by those of attempts', async () => {
+  const history = (...rows: string[]) =>
+    csv('client,n,op,key,value,start,end', ...rows.map((row, i) => `${row},${2 * i},${2 * i + 1}`));
+  const skew = history(
+    'a,0,put,p,1',
+    'a,1,put,q,2',
+    'a,0,get,p,1',
+    'b,0,get,q,2',
+    'a,1,put,q,3',
+    'b,1,put,p,4',
+  );
+  await expectChoice(skew, '--fields statement=n', false);
+  expect(await verdict(skew, '--fields statement=n --consistency-models snapshot-isolation')).toBe(true);
+  const retries = history(
+    'a,1,put,p,1',
+    'b,1,get,p,1',
+    'a,1,put,p,2',
+    'b,2,get,p,2',
+    'b,1,get,p,2',
+    'b,2,get,p,2',
+  );
+  expect(await verdict(retries)).toBe(true);
+});
+
 describe('a column that marks refused writes', () => {
   const history = (marks: unknown[], more = {}) =>
     inTurn(
@@ -519,6 +543,19 @@ describe('a result in a column with an unknown name', () => {
       'error=remark',
       true,
     );
+  });
+
+  it("may be the missing key of a read that fails in Jepsen's form", async () => {
+    const put = ['invoke :f :write :value 1', 'ok :f :write :value 1'];
+    const found = ['invoke :f :read :value nil', 'ok :f :read :value 1'];
+    const failed = (error: string) => [
+      'invoke :f :read :value nil',
+      `fail :f :read :value nil :error :${error}`,
+    ];
+    const edn = (...steps: string[][]) => csv(...steps.flat().map((each) => `{:process 0 :type :${each}}`));
+    await expectChoice(edn(put, found, failed('not-found')), 'readerror=absent', false);
+    expect(await verdict(edn(failed('not-found'), put, found))).toBe(true);
+    expect(await verdict(edn(put, found, failed('no-leader')))).toBe(true);
   });
 
   it('is no count if a put returns 0 too', async () => {

@@ -340,6 +340,10 @@ export function askAboutSubkeys(draft: Draft): undefined {
     const isRewritten = groupedBy(writes, (each) => valueId([keyOf(each), cell(each)])).size < writes.length;
     const mayBeRevision =
       !isRewritten && (typeof cell(reads[0]!) === 'number' || new Set(writes.map(cell)).size > READS_MIN);
+    // So does the size of a value.
+    const lengths = groupedBy(writes, ({ request }) => valueId(mapping.get('value', request)).length);
+    const mayBeSize = [...lengths.values()].every((group) => new Set(group.map(cell)).size === 1);
+    if (mayBeSize && typeof cell(reads[0]!) === 'number') return false;
     // A client that reads only its own writes may well have missed those of the others.
     const mayBeClient =
       !mapping.has('process') && mapping.paths('time', 'start').length > 0 && reads.length < READS_MIN;

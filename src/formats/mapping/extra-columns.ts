@@ -3,6 +3,7 @@
  * result that changes what a register may return.
  */
 import { fieldNamed, quotedNames } from '../field-names.ts';
+import { flagOf } from '../outcome-words.ts';
 import { numericTime } from '../times.ts';
 import { isOverwrite, isPlaceholder, isRead } from '../vocabulary.ts';
 import { resultIn, valueId } from './data-columns.ts';
@@ -10,6 +11,9 @@ import type { Draft, SampledCall } from './draft.ts';
 import type { Column } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
 import { refusalMarks } from './refusals.ts';
+
+/** After more writes than these, a column with only 0 and 1 is a flag, and not a revision. */
+const WRITES_WITH_ONE_REVISION_MAX = 4;
 
 function registerCalls({ calls }: Draft): { reads: SampledCall[]; writes: SampledCall[] } {
   return {
@@ -65,7 +69,15 @@ export function askAboutRevisions(draft: Draft): Question | undefined {
       (writes.every(({ request }) => column.in(request)) &&
         reads.some(({ request, response }) => response && resultIn(draft, response) && !column.in(request))),
   );
-  return argumentQuestion(draft, 'revision', candidates, 'may make a read return an earlier state');
+  const isFlag = (column: Column) =>
+    writes.length > WRITES_WITH_ONE_REVISION_MAX &&
+    draft.share(column, (each) => flagOf(each) !== undefined) === 1;
+  return argumentQuestion(
+    draft,
+    'revision',
+    candidates.filter((column) => !isFlag(column)),
+    'may make a read return an earlier state',
+  );
 }
 
 /** The spare columns in which these calls pass a positive number, a date, or a span such as `5s`. */

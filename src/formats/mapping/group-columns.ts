@@ -15,6 +15,9 @@ import { areSequential, byClient, byStart, groupedBy, type Row, rowsOf } from '.
 const STATEMENTS_MAX = 32;
 /** The same, where each group may be all the calls of one client. */
 const CLIENT_STATEMENTS_MEAN_MAX = 4;
+/** Where statements are numbered, this share of the reads is in transactions with other statements. */
+const NUMBERED_READS_SHARE_MIN = 0.75;
+const SHARED_IDS_SHARE_MIN = 0.4;
 /** Single operations are visible at once. In transactions, that is a rare defect. */
 const EARLY_READS_MAX = 3;
 
@@ -42,6 +45,11 @@ function blocksOf(rows: readonly Row[], idOf: (row: Row) => unknown): Row[][] | 
 export function askAboutTransactions(draft: Draft): Question | undefined {
   const { mapping } = draft;
   const isStatement = ({ kind }: SampledCall) => microName(kind) ?? boundaryOf(kind) ?? kind === 'delete';
+  // A client's numbered statements need no id.
+  if (mapping.has('statement') && draft.lacks('transaction'))
+    mapping.columns.transaction = mapping.columns.process;
+  if (mapping.has('statement') && !mapping.has('transaction'))
+    throw draft.rejection('the numbers of statements need clients; map them with --fields process=NAME');
   if (!draft.lacks('transaction') || !draft.calls.some(stores) || !draft.calls.every(isStatement))
     return undefined;
   const rows = byStart(rowsOf(draft, draft.consecutiveCalls));
@@ -67,11 +75,46 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
     if (!mapping.has('transaction')) for (const { f } of ends) mapping.words.set(wordOf(f), 'skip');
     return undefined;
   }
-  if (candidates.length === 0) return undefined;
-  return {
-    message: `${quotedNames(candidates.map(({ path }) => path))} may group the records into transactions`,
-    answers: [...whichColumn('transaction', candidates).answers, ignoring(candidates)],
+  const isNumbering = (column: Column) => {
+    const groups = numberedGroups(draft, rows, column);
+    return groups !== undefined && interleave(groups) && resembleTransactions(draft, groups);
   };
+  const [field, columns] =
+    candidates.length > 0
+      ? (['transaction', candidates] as const)
+      : (['statement', draft.spare().filter(isNumbering)] as const);
+  if (columns.length === 0) return undefined;
+  return {
+    message: `${quotedNames(columns.map(({ path }) => path))} may group the records into transactions`,
+    answers: [...whichColumn(field, columns).answers, ignoring(columns)],
+  };
+}
+
+/**
+ * A client's rows with 1, 2, 3, 1, 2 may be the statements of two transactions. A number of attempts has the
+ * same pattern, but repeats one call, and most calls need only one.
+ */
+function numberedGroups(draft: Draft, rows: readonly Row[], column: Column): Row[][] | undefined {
+  const { mapping, profile } = draft;
+  const numberOf = ({ request }: Row) => column.in(request) as number;
+  const first = rows[0] && numberOf(rows[0]);
+  if (!mapping.has('process') || (first !== 0 && first !== 1)) return undefined;
+  const groups: Row[][] = [];
+  for (const session of byClient(rows))
+    for (const [i, row] of session.entries()) {
+      if (numberOf(row) === first) groups.push([row]);
+      else if (i > 0 && numberOf(row) === numberOf(session[i - 1]!) + 1) groups.at(-1)!.push(row);
+      // After the head, the sample may lack the first statements of a transaction.
+      else if (profile.head.has(row.request)) return undefined;
+      else groups.push([row]);
+    }
+  const callOf = ({ kind, request }: Row) => valueId([kind, mapping.get('key', request)]);
+  const longer = groups.filter(({ length }) => length > 1);
+  const varied = longer.filter((group) => new Set(group.map(callOf)).size > 1);
+  // Single writes may load the data.
+  const reads = rows.filter(observes).length;
+  const isCommon = varied.flat().filter(observes).length >= reads * NUMBERED_READS_SHARE_MIN;
+  return isCommon && groups.length > byClient(rows).length ? groups : undefined;
 }
 
 /**
@@ -86,7 +129,8 @@ function statementGroups(draft: Draft, rows: readonly Row[], column: Column): Ro
   if (!draft.mapping.has('process') || groups.includes(undefined)) {
     const named = rows.filter((row) => !isBlank(idOf(row)));
     const all = [...groupedBy(named, idOf).values()];
-    return all.every((group) => byClient(group).length === 1 && areSequential(group)) ? all : undefined;
+    const areThreads = all.every((group) => byClient(group).length === 1 && areSequential(group));
+    return areThreads && areDense(named, all) ? all : undefined;
   }
   const all = groups.flatMap((each) => each!);
   const isOwned = new Set(all.map((group) => idOf(group[0]!))).size === all.length;
@@ -109,6 +153,13 @@ function statementGroups(draft: Draft, rows: readonly Row[], column: Column): Ro
       idOf,
     ) === undefined;
   return isCounted ? all : undefined;
+}
+
+/** Whether many rows share an id, between the first and the last that do. A few sizes are equal by chance. */
+function areDense(rows: readonly Row[], groups: readonly Row[][]): boolean {
+  const shared = new Set(groups.filter(({ length }) => length > 1).flat());
+  const isShared = (row: Row) => shared.has(row);
+  return shared.size >= (rows.findLastIndex(isShared) - rows.findIndex(isShared) + 1) * SHARED_IDS_SHARE_MIN;
 }
 
 /**
