@@ -109,7 +109,7 @@ const SENTENCES = {
 } as const;
 
 const VALUE_CHARS_MAX = 40;
-const LEGEND = '(#N is the value that carries the number N of its write)';
+const LEGEND = '(each write has its own number, and #N is the value of write N)';
 
 /** `#7` for a mark, or else the JSON text that was read. */
 export function markText(value: number | string): string {

@@ -151,7 +151,7 @@ function check(
     if (remedies.has(undefined)) return result;
     const line = acceptLine(WEAKER_PROMISES.filter((each) => remedies.has(each) || accepted.has(each)));
     const caveat = faultFreeRemedies.size < remedies.size ? ', but a fault may be the cause' : '';
-    return { ...result, summary: `${result.summary}; \`${line}\` accepts that${caveat}` };
+    return { ...result, summary: `${result.summary}; if that is intended, add \`${line}\`${caveat}` };
   }
   if (stats.undecidedRecords > 0) {
     const reason = `no violation found, but the search reached its limit on ${stats.undecidedRecords} of ${scope}`;

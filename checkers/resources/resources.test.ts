@@ -309,7 +309,7 @@ describe('advice', () => {
     const faults = [{ ...faultOf(atMs, untilMs), nemesis: 'power' }];
     const { summary, anomalies } = resources().check(history, contextOf({ faults }));
     const suspicion = /may be a fault \(power of n1 .*race with process 1's update.*Only if/;
-    expect(summary.endsWith('accepts that, but a fault may be the cause')).toBe(isSuspect);
+    expect(summary.endsWith('`, but a fault may be the cause')).toBe(isSuspect);
     expect(suspicion.test(anomalies[0]!.steps!.join(' '))).toBe(isSuspect);
   });
 

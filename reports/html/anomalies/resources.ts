@@ -71,7 +71,7 @@ const view: AnomalyView = {
       anomaly.ops,
       [...tones].map(([op, tone]) => ({ op, tone })),
     );
-    const notes = ['#N is a value that carries the number N of its write.'];
+    const notes = ['Each write has its own number, and #N is the value of write N.'];
     if (detail.suspectFaults) notes.push(`A fault may be the cause: ${detail.suspectFaults.join('; ')}.`);
     else if (detail.accept)
       notes.push(
