@@ -188,6 +188,7 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
     listLimit: v.optional(integerFrom(1)),
     notFoundShapes: v.optional(listOf(v.pipe(v.string(SHAPE), v.regex(/^[^\s:]+:/, SHAPE)))),
     accept,
+    mayChange: v.optional(v.union([v.boolean(), paths], 'true, or a list of fields, such as [isDefault]')),
     create: operation,
     read: operation,
     update: operation,

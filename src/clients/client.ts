@@ -5,14 +5,14 @@ import {
   CHECK_CLIENT,
   FIND_DATA,
   FIND_DOCUMENT,
-  type Learning,
   type LearningOptions,
-  type Misfit,
+  WATCH_RECORDS,
 } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { withProvenOutcome } from './http/indefinite-statuses.ts';
 import { type Attempt, Link } from './link.ts';
 import { PATIENCE_MS } from './rate-limit.ts';
+import type { WatchRequest } from './resources/watch/comparison.ts';
 import type { Session } from './session.ts';
 
 /** The workloads of these functions check themselves that accepted work gets done. */
@@ -29,7 +29,7 @@ export class SessionClient implements AsyncClient {
 
   async invoke(op: Invocation, signal?: AbortSignal): Promise<Completion> {
     const session = this.#session;
-    if ([CHECK_CLIENT, FIND_DOCUMENT, FIND_DATA].includes(op.f)) {
+    if ([CHECK_CLIENT, FIND_DOCUMENT, FIND_DATA, WATCH_RECORDS].includes(op.f)) {
       const { isSimulated } = (op.value ?? {}) as { readonly isSimulated?: boolean };
       this.#link.patienceMs = isSimulated ? PATIENCE_MS.simulated : PATIENCE_MS.real;
     }
@@ -48,6 +48,11 @@ export class SessionClient implements AsyncClient {
     if (op.f === FIND_DOCUMENT) {
       const { findApiDocument } = await import('./check/api-document.ts');
       return { type: 'ok', value: await findApiDocument(session, this.#link, signal) };
+    }
+    if (op.f === WATCH_RECORDS) {
+      const resources = session.resources!;
+      const { watch } = op.value as { readonly watch: WatchRequest };
+      return this.#withAllLinks((links) => resources.watchRecords({ resources, links, signal }, watch));
     }
     if (op.f === FIND_DATA) {
       // Marks tell the records of a run from all others, so the system need not be empty.
@@ -94,9 +99,7 @@ export class SessionClient implements AsyncClient {
   }
 
   /** A check needs the other nodes if this client's node is a standby. A link connects at its first use. */
-  async #withAllLinks(
-    check: (links: readonly Link[]) => Promise<Misfit | Learning | null>,
-  ): Promise<Completion> {
+  async #withAllLinks(check: (links: readonly Link[]) => Promise<unknown>): Promise<Completion> {
     const nodes = this.#session.nodes.filter(({ id }) => id !== this.#link.node.id);
     const others = nodes.map((node) => new Link(this.#session, node));
     for (const link of others) link.patienceMs = this.#link.patienceMs;

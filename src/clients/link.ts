@@ -36,6 +36,8 @@ export interface Limits {
   readonly timeoutMs?: number;
   /** The timeout starts again as long as responses keep arriving, as for the pages of a long list. */
   readonly isRenewed?: boolean;
+  /** The call ends as after a timeout when it needs more requests, as for the pages of a long list. */
+  readonly requestsMax?: number;
 }
 
 /** Steps, with the values of their placeholders. */
@@ -118,7 +120,7 @@ export class Link {
   async call(
     section: Section,
     calls: readonly Call[],
-    { signal: outer, timeoutMs, isRenewed }: Limits,
+    { signal: outer, timeoutMs, isRenewed, requestsMax = Infinity }: Limits,
     combine?: (completions: readonly Completion[]) => Completion,
   ): Promise<Attempt> {
     this.#session.beforeCall?.();
@@ -145,13 +147,18 @@ export class Link {
     const exchanges: Exchange[] = [];
     this.section = section;
     this.transcript.add(exchanges);
-    const send = (request: Request): Promise<Response> =>
-      this.#sendWithin(limit, request, async (pauseMs) => {
+    const send = (request: Request): Promise<Response> => {
+      if (exchanges.length > requestsMax) {
+        stop();
+        signal.throwIfAborted();
+      }
+      return this.#sendWithin(limit, request, async (pauseMs) => {
         clearTimeout(timer);
         await sleep(pauseMs, signal);
         signal.throwIfAborted();
         if (timeoutMs !== undefined) timer = startTimer(timeoutMs + waitMs, exchanges.length);
       });
+    };
     const operations: Operation[] = [];
     const perform = async (): Promise<Completion> => {
       const connection = await this.#connection(section, signal);

@@ -176,6 +176,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
           observer.runStored(run);
         }
         isAbandoned ||= results.length < seeds && neverStarts(results);
+        // Each further seed could change more of the user's records.
+        if (result.causes?.some(({ code }) => code === 'changed-records')) return true;
         return isAbandoned || (result.valid === false && !request.keepGoing);
       },
     },

@@ -3,6 +3,12 @@
  * get a cluster of their own, so the real run starts with the same data and trace as it would without them.
  */
 import { type Catalog, isPath } from '../catalog.ts';
+import {
+  type Comparison,
+  type Renewal,
+  type WatchRequest,
+  withoutRenewed,
+} from '../clients/resources/watch/comparison.ts';
 import type { Cluster } from '../core/cluster.ts';
 import { BadInputError, FaultlineError } from '../core/errors.ts';
 import type { Completion } from '../core/history/op.ts';
@@ -19,6 +25,7 @@ import {
   type Misfit,
   misfitMessage,
   type ResourceFindings,
+  WATCH_RECORDS,
 } from '../target/described-client.ts';
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
@@ -35,6 +42,7 @@ export interface CheckRequest {
   readonly plan?: Plan | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly learning?: LearningOptions;
+  readonly watch?: WatchRequest;
   onPhase?(doing: string): void;
   onNote?(text: string): void;
   /** Starts a cluster that nothing records. */
@@ -98,10 +106,43 @@ export async function resourceFindings(
 ): Promise<ResourceFindings | undefined> {
   const value = await ownClusterReply<Partial<Misfit & ResourceFindings>>(request, parts, CHECK_CLIENT);
   if (value === undefined) return undefined;
+  if (value.sideEffect !== undefined) {
+    // The check stops at its first side effect. If that has harmed nobody, the check starts again.
+    const comparison = value.sideEffect as Comparison;
+    const known = request.learning?.renewed ?? [];
+    const renewed = [...known, ...(await renewalOnOwnCluster(request, parts, comparison)).renewed];
+    if (withoutRenewed(comparison.harmed, renewed).length === 0)
+      return resourceFindings({ ...request, learning: { ...request.learning, renewed } }, parts);
+  }
   // The copy has no object of a simulated machine, and equals what a stored scenario will hold.
   const copy = JSON.parse(JSON.stringify(value)) as typeof value;
   const { learned = {}, notes = [], anomalies = [], misfits, ...misfit } = copy;
   return { learned, notes, anomalies, misfits: misfits ?? ('problem' in misfit ? [misfit as Misfit] : []) };
+}
+
+export function askWatch<T>(
+  cluster: Cluster,
+  request: Pick<CheckRequest, 'scenario' | 'signal'>,
+  parts: Parts,
+  watch: WatchRequest,
+): Promise<T | undefined> {
+  return ask<T>(cluster, { ...request, watch }, parts, WATCH_RECORDS);
+}
+
+/** Starts the system again to see whether changed records are back. If it cannot tell, none is. */
+export async function renewalOnOwnCluster(
+  request: CheckRequest,
+  parts: Parts,
+  comparison: Comparison,
+): Promise<Renewal> {
+  // Without learned resources, the set-up creates no parent.
+  const { resources: _resources, ...scenario } = request.scenario;
+  request.onPhase?.('checking whether changed records outlive the nodes');
+  const probe = { ...request, scenario, watch: { step: 'renewal', comparison } } as const;
+  const renewal = await ownClusterReply<Renewal>(probe, parts, WATCH_RECORDS).catch((error: unknown) => {
+    if (!(error instanceof FaultlineError)) throw error;
+  });
+  return renewal ?? { renewed: [], lasting: [] };
 }
 
 /**
@@ -214,7 +255,7 @@ export function ownClusterReply<T>(request: CheckRequest, parts: Parts, f: strin
 
 async function ask<T = Misfit | null>(
   cluster: Cluster,
-  { scenario, signal, learning }: Pick<CheckRequest, 'scenario' | 'signal' | 'learning'>,
+  { scenario, signal, learning, watch }: Pick<CheckRequest, 'scenario' | 'signal' | 'learning' | 'watch'>,
   parts: Parts,
   f: string,
   guard?: UserFileGuard,
@@ -230,6 +271,7 @@ async function ask<T = Misfit | null>(
       f,
       value: {
         ...learning,
+        watch,
         isSimulated: parts.deployment.deterministic,
         onResource,
         beforeCall: () => guard?.check('client'),
@@ -239,8 +281,10 @@ async function ask<T = Misfit | null>(
       completion = done;
     },
   );
+  // After a load, the nodes that are left can still show the records.
+  const earlierExits = watch?.step === 'compare' ? cluster.exits.length : 0;
   const isCutShort = (): boolean =>
-    signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
+    signal?.aborted === true || cluster.exits.slice(earlierExits).some(({ isRestarted }) => !isRestarted);
   const isOver = (): boolean => completion !== undefined || isCutShort();
   do {
     await cluster.time.runUntil(() => isOver() || unreported.length > 0);

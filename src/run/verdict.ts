@@ -14,6 +14,7 @@ import { FAILING_NS_MAX, hasSlowStart } from '../core/liveness/excuses.ts';
 import { Liveness } from '../core/liveness/liveness.ts';
 import { checkAnomaliesOf, isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { harmText } from '../core/verdict/changed-records.ts';
 import { isUntested } from '../core/verdict/examined.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
@@ -36,13 +37,17 @@ export interface RunRecord extends RecoveryNotes {
 }
 
 export function verdictOfRun(run: RunRecord): Reasoned {
-  const { replayDifference } = run.evidence;
+  const { replayDifference, changedRecords } = run.evidence;
   const noReplay: Reason[] =
     replayDifference === undefined
       ? []
       : [{ code: 'no-replay', message: `the run does not replay: ${replayDifference}` }];
   const found = [...findings(relevantResults(run)), ...seenInCheck(run)];
-  return reasoned([...noReplay, ...noResponse(run), ...found, ...gaps(run)]);
+  const causes = [...noReplay, ...noResponse(run), ...found, ...gaps(run)];
+  if (changedRecords === undefined) return reasoned(causes);
+  // A soak shows only a seed's first reason. Beside an anomaly, a warning names the records.
+  const harm: Reason = { code: 'changed-records', message: harmText(changedRecords) };
+  return reasoned(reasoned(causes).valid === false ? [...causes, harm] : [harm, ...causes]);
 }
 
 /** Such an anomaly is not in the history, and a wrong description can cause it, so it is not a failure. */

@@ -284,6 +284,10 @@ export const EGRESS_EVIDENCE: v.GenericSchema = v.object({
 
 const evidence = v.object({
   userFileCopies: v.optional(v.nullable(string)),
+  changedRecords: v.optional(
+    v.array(v.object({ resource: string, id: string, fields: v.optional(strings) })),
+  ),
+  recordNotes: v.optional(strings),
   accesses,
   notation: v.optional(string),
   historyLines: integerFrom(0),

@@ -13,6 +13,8 @@ export const CHECK_CLIENT = 'check-client';
 export const FIND_DATA = 'find-data';
 /** The function with which a client of resources returns the system's OpenAPI document, or null. */
 export const FIND_DOCUMENT = 'find-document';
+/** The function with which a client of resources reads and compares the records that it did not create. */
+export const WATCH_RECORDS = 'watch-records';
 
 /** A response that does not fit a description. */
 export interface Misfit {
@@ -27,6 +29,8 @@ export interface Misfit {
   readonly resource?: string;
   /** A write of the check may have changed a record of the user, which `problem` names. */
   readonly mayHaveOverwritten?: true;
+  /** Set if that change is a side effect. Only the client of resources knows its structure. */
+  readonly sideEffect?: object;
 }
 
 /** The value with which `CHECK_CLIENT` may be invoked for resources. */
@@ -35,6 +39,9 @@ export interface LearningOptions {
   onResource?(name: string): void;
   /** Saves the many creates that find the pages of a list. No run may use what such a check has learned. */
   readonly skipsPages?: boolean;
+  readonly isSimulated?: boolean;
+  /** The resources and records that each start makes anew, so that a side effect on them harms nobody. */
+  readonly renewed?: readonly string[];
 }
 
 /** What `CHECK_CLIENT` returns for resources that fit. */
@@ -52,6 +59,8 @@ export interface ResourceFindings extends Learning {
 }
 
 export interface SessionOptions {
+  /** The system is not simulated, so it may have the user's data. */
+  readonly isReal?: boolean | undefined;
   /** The number of active keys; 0 if the workload chooses. */
   readonly keyCount?: number | undefined;
   readonly opTimeoutMs?: number | undefined;

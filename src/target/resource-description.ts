@@ -43,6 +43,8 @@ export interface ResourceDescription<Step> {
    */
   readonly notFoundShapes?: readonly string[];
   readonly accept?: WeakerPromise | readonly WeakerPromise[];
+  /** The fields of existing records that a test may change as a side effect, or `true` for whole records. */
+  readonly mayChange?: boolean | readonly string[];
   readonly create?: ResourceSteps<Step>;
   readonly read?: ResourceSteps<Step>;
   readonly update?: ResourceSteps<Step>;

@@ -60,7 +60,7 @@ export async function checkDraft(
     checkResources(request, { onResource, skipsPages: true }),
   );
   if (findings === undefined) return undefined;
-  rejectOverwrite(findings);
+  rejectOverwrite(findings, true);
   const kept = finished.filter(({ name }) => Object.hasOwn(findings.learned, name));
   const rejected = draft.resources
     .filter((each) => !kept.includes(each))
@@ -121,10 +121,11 @@ export async function servedDocument(
 }
 
 /** Such a resource is not merely left out of the draft, because the user may have a record to restore. */
-function rejectOverwrite({ misfits }: ResourceFindings): void {
+function rejectOverwrite({ misfits }: ResourceFindings, isDraft = false): void {
   const overwrite = misfits.find(({ mayHaveOverwritten }) => mayHaveOverwritten);
-  if (overwrite !== undefined)
-    throw new BadInputError('client-misfit', misfitMessage('resources', overwrite));
+  if (overwrite === undefined) return;
+  const advice = isDraft && overwrite.sideEffect ? `\nNo file was written. ${WITHOUT_CHECK}` : '';
+  throw new BadInputError('client-misfit', misfitMessage('resources', overwrite) + advice);
 }
 
 /** The resources in which, and in whose parents, nothing is left for the user to fill in. */

@@ -118,6 +118,14 @@ export class Marks {
   }
 }
 
+/** Whether the value is the example's text with a mark of any run, such as one that has left its records. */
+export function isMarkOfAnyRun(example: unknown, value: unknown): boolean {
+  if (markFormat(example) !== 'text' || typeof value !== 'string') return false;
+  const plain = (text: string): string => text.replace(/<[^<>]*>|\s/g, '').toLowerCase();
+  const tokens = value.match(new RegExp(`[${TAG_LETTERS}]{${TAG_LENGTH}}\\d+`, 'gi')) ?? [];
+  return tokens.some((token) => plain(textWithToken(String(example), token)) === plain(value));
+}
+
 /** The token replaces one word, so that the text still passes the validation that the example passes. */
 export function textWithToken(example: string, token: string): string {
   const [, origin, directory = '', rest] = URL_PARTS.exec(example) ?? [];

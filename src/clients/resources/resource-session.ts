@@ -12,6 +12,9 @@ import { Marks } from './marks.ts';
 import { fieldAt, pathsIn } from './paths.ts';
 import { type OuterSession, Resource, type ResourceAttempt, type ResourceContext } from './resource.ts';
 import { ResourceClient } from './resource-client.ts';
+import type { Comparison, Renewal, WatchRequest } from './watch/comparison.ts';
+import type { Access } from './watch/record-reader.ts';
+import type { RecordWatch } from './watch/record-watch.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 const FUNCTIONS: readonly string[] = ['create', 'read', 'update', 'delete', 'list'];
@@ -30,8 +33,13 @@ export class ResourceSession implements ResourceContext {
   readonly #isForCheck: boolean;
   readonly #clients = new Map<string, ResourceClient>();
   readonly #createdParents = new Set<string>();
+  /** The set-up of a real run writes its parents before the run can ask for the watch. */
+  readonly #watchesBeforeParents: boolean;
+  #watch: Promise<RecordWatch> | undefined;
 
-  constructor(session: OuterSession, { resources, opTimeoutMs = DEFAULT_TIMEOUT_MS }: SessionOptions) {
+  constructor(session: OuterSession, options: SessionOptions) {
+    const { resources, opTimeoutMs = DEFAULT_TIMEOUT_MS, isReal = false } = options;
+    this.#watchesBeforeParents = isReal && resources !== undefined;
     this.session = session;
     this.section = session.mapping.sections[0]!;
     this.given = givenResources(this.section);
@@ -61,6 +69,7 @@ export class ResourceSession implements ResourceContext {
 
   /** Creates the record that placeholders such as `{posts.id}` refer to. The load never touches it. */
   async createParent(link: Link, resource: Resource, limits: Limits): Promise<ResourceAttempt> {
+    if (this.#watchesBeforeParents) await this.#beginWatch({ resources: this, links: [link] });
     const key = this.marks.spare();
     const fields = Object.fromEntries((resource.description.fields ?? []).map((path) => [path, key]));
     const attempt = await resource.send(link, 'create', { key, fields }, limits);
@@ -77,6 +86,29 @@ export class ResourceSession implements ResourceContext {
         this.parentValues[`${shortName(resource.name)}.${path}`] = fieldAt(record, path) ?? undefined;
     this.#createdParents.add(resource.name);
     return attempt;
+  }
+
+  /** Serves `WATCH_RECORDS`. */
+  async watchRecords(access: Access, request: WatchRequest): Promise<Comparison | Renewal | null> {
+    const { renewalOf } = await import('./watch/record-watch.ts');
+    if (request.step === 'renewal') return renewalOf(access, request.comparison);
+    if (request.step === 'compare') return (await this.#watch)?.compare(access, {}) ?? null;
+    await this.#beginWatch(access);
+    return null;
+  }
+
+  #beginWatch(access: Access): Promise<RecordWatch> {
+    this.#watch ??= (async () => {
+      const { RecordWatch } = await import('./watch/record-watch.ts');
+      const { describedSource, loginValues } = await import('./watch/sources.ts');
+      const watch = new RecordWatch(loginValues(this));
+      for (const [name, description] of Object.entries(this.#executed)) {
+        const source = describedSource(this, name, description);
+        if (source !== undefined) await watch.add(access, source);
+      }
+      return watch;
+    })();
+    return this.#watch;
   }
 
   async perform(link: Link, op: Invocation, { signal }: Limits): Promise<Attempt> {

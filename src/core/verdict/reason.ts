@@ -20,6 +20,7 @@ export type ReasonCode =
   | 'interrupted'
   | 'incomplete'
   | 'no-replay'
+  | 'changed-records'
   | 'recorded-unknown'
   | 'diagnostic'
   // Missing evidence in a set of seeds.

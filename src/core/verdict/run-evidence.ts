@@ -1,6 +1,7 @@
 /** What a verdict needs to know of a run beyond its history and check results. Stored in `result.json`. */
 
 import type { Accesses } from '../history/access.ts';
+import type { ChangedRecord } from './changed-records.ts';
 import type { EgressEvidence } from './egress.ts';
 import type { TimeSpan } from './verdict.ts';
 
@@ -41,6 +42,10 @@ export interface RunEvidence {
    * one of those files could not be saved.
    */
   readonly userFileCopies?: string | null;
+  /** The records of the user that have changed during this run, or an earlier one of its command. */
+  readonly changedRecords?: readonly ChangedRecord[];
+  /** The limits of the comparison of those records. */
+  readonly recordNotes?: readonly string[];
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;
   /** Why a run that was stored without evidence is unknown. */

@@ -2,6 +2,7 @@
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
 import type { SlowRecovery, UntestedBound } from '../liveness/declared-bounds.ts';
 import { slowRecoveryText, untestedBoundText } from '../liveness/recovery-text.ts';
+import { type ChangedRecord, harmText } from '../verdict/changed-records.ts';
 import { describeConnections, gapText, type OutsideDestination } from '../verdict/egress.ts';
 import type { About, WarningRows } from './row.ts';
 
@@ -27,6 +28,10 @@ export const RUN_WARNINGS = {
       copies === null
         ? 'files of yours have changed, and not all of their earlier contents are saved'
         : `files of yours have changed; their earlier contents are in ${copies}`,
+  },
+  'changed-records': {
+    accompaniesFailure: true,
+    text: ({ records }: { records: readonly ChangedRecord[] }) => harmText(records),
   },
   'egress-unseen': {
     accompaniesFailure: true,

@@ -10,6 +10,7 @@ import type { Counts } from '../../core/verdict/run-result.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { noteInput } from '../../input-files.ts';
 import { countOutcomes } from '../analysis.ts';
+import { recordEvidence } from '../changed-records.ts';
 import { checkersOf } from '../checkers.ts';
 import { loadChecks } from '../checks.ts';
 import { withMissedRoles } from '../missed-roles.ts';
@@ -53,7 +54,12 @@ export async function collect(
     simulatorGaps,
     ...measured
   } = cluster.evidence?.() ?? gatheredEvidence(cluster);
-  const evidence = { ...runEvidence(system, round), ...withoutEmptyFields(stored), ...inherited };
+  const evidence = {
+    ...runEvidence(system, round),
+    ...(await recordEvidence(system, round.records)),
+    ...withoutEmptyFields(stored),
+    ...inherited,
+  };
   const faults = journal.faults();
   const listed = scenario === system.scenario ? parts.checkers : await checkersOf(scenario, catalog);
   const checkers = [...listed, ...(cluster.checkers ?? [])];

@@ -48,6 +48,8 @@ export interface Setup extends JournalSetup {
   readonly catalog: Catalog;
   readonly signal: AbortSignal | undefined;
   readonly userErrors: UserErrors;
+  /** Starts further clusters, which nothing records. */
+  readonly checkRequest: CheckRequest;
   /** Masks a note and passes it to the user. */
   note(text: string): void;
 }
@@ -72,7 +74,7 @@ export async function prepare<Outcome extends { readonly valid: Verdict; readonl
       }
       const userErrors = new UserErrors(parts.hasUserCode);
       const setup = { scenario, plan, catalog, parts, mask, recorder, signal, userErrors, note };
-      return userErrors.watch(() => attempt(setup));
+      return userErrors.watch(() => attempt({ ...setup, checkRequest: { ...check, scenario } }));
     };
     const withFallback = () => withNativeFallback({ ...check, scenario: learned }, given, attemptWith);
     return [await withClientCheck(check, parts, withFallback), UserFileBackup.of(given, catalog)] as const;

@@ -1,11 +1,14 @@
 /**
- * The fourth phase of a run: let the healed system settle, and probe its nodes. Neither step adds anything to
- * the history.
+ * The fourth phase of a run: let the healed system settle, probe its nodes, and compare the records that it
+ * had before. No step adds anything to the history.
  */
+import type { Comparison } from '../../clients/resources/watch/comparison.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
+import { compareRecords } from '../changed-records.ts';
 import { healthResult, nounOf, standstillResult } from '../cluster-results.ts';
 import { healthAfterEarlyExits } from '../early-exits.ts';
 import {
+  asClient,
   endingAfter,
   endingNow,
   isExternal,
@@ -25,9 +28,17 @@ export interface RecoverOptions {
 export interface Round {
   readonly load: Load;
   readonly end: RunEnd;
+  /** How the records that existed before the load differ after it. */
+  readonly records?: Comparison | undefined;
 }
 
-export async function recover(system: System, load: Load, { soughtChecker }: RecoverOptions): Promise<Round> {
+export async function recover(system: System, load: Load, options: RecoverOptions): Promise<Round> {
+  const round = await settle(system, load, options);
+  const hasLoad = system.journal.history.length > 0;
+  return hasLoad ? { ...round, records: await asClient(system, () => compareRecords(system)) } : round;
+}
+
+async function settle(system: System, load: Load, { soughtChecker }: RecoverOptions): Promise<Round> {
   if (load.earlyEnd !== undefined) return { load, end: load.earlyEnd };
   const end = endingNow(system);
   const isDecided = system.parts.checkers.some(({ name, readsLogs }) => name === soughtChecker && !readsLogs);

@@ -4,6 +4,7 @@ import type { ClusterObservers } from '../../core/cluster-observers.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeEvent } from '../../core/node-event.ts';
 import type { ClusterSpec } from '../../deployments/deployment.ts';
+import { watchRecords } from '../changed-records.ts';
 import { rejectOldData, unlearnedReason } from '../client-check.ts';
 import { clusterSpec } from '../cluster-spec.ts';
 import { Journal } from '../journal.ts';
@@ -89,6 +90,7 @@ async function awaitReady(system: System, fileGuard: UserFileGuard | undefined):
   const notReady = (await startFailure(system, fileGuard)) ?? (await unlearnedReason(cluster, system, parts));
   if (notReady !== undefined) return { notReady, ...endingNow(system) };
   await rejectOldData(cluster, system, parts);
+  await watchRecords(system);
   return undefined;
 }
 

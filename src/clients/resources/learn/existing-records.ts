@@ -28,6 +28,12 @@ interface Rows {
   readonly rows: readonly Row[];
 }
 
+interface FoundList {
+  steps: readonly Step[];
+  readonly first: ResourceAttempt;
+  readonly path: Path;
+}
+
 const ENVELOPE_DEPTH_MAX = 3;
 /** An envelope has a status and a few counts beside its list. */
 const ENVELOPE_FIELDS_MAX = 10;
@@ -40,11 +46,16 @@ export class ExistingRecords {
   /** The read of the create's own path, and its body. */
   own: { readonly steps: readonly Step[]; readonly body: unknown } | undefined;
   readonly #lab: Lab;
-  #list: { steps: readonly Step[]; readonly first: ResourceAttempt; readonly path: Path } | undefined;
+  #list: FoundList | undefined;
   #hasAllPages = false;
 
   constructor(lab: Lab) {
     this.#lab = lab;
+  }
+
+  /** The request that has shown `records`, its first response, and where that has them. */
+  get list(): Readonly<FoundList> | undefined {
+    return this.#list;
   }
 
   /** Call this before the first write. */

@@ -19,6 +19,7 @@ import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
 import { learnList } from './list.ts';
 import { operationAdvice } from './operation-advice.ts';
 import { learnRepeatedCreates } from './repeated-create.ts';
+import { SideEffects } from './side-effects.ts';
 import { learnStatuses } from './statuses.ts';
 import { learnUpdate } from './update.ts';
 import { dropCopiesFromListView, learnCreateView } from './views.ts';
@@ -36,6 +37,7 @@ const FIELD_ORDER: readonly (keyof Description)[] = [
   'listLimit',
   'notFoundShapes',
   'accept',
+  'mayChange',
   'create',
   'read',
   'update',
@@ -49,23 +51,33 @@ export async function learnResources(
   session: Session,
   links: readonly Link[],
   signal?: AbortSignal,
-  { onResource, skipsPages = false }: LearningOptions = {},
+  { onResource, skipsPages = false, isSimulated = false, renewed = [] }: LearningOptions = {},
 ): Promise<Learning | (Misfit & ResourceFindings)> {
-  const labs = Object.keys(session.resources!.given).map(
-    (name) => new Lab(session, links, name, signal, (lab) => new CreateGuard(lab)),
-  );
+  const resources = session.resources!;
+  const labOf = (name: string): Lab => new Lab(session, links, name, signal, (lab) => new CreateGuard(lab));
+  const labs = Object.keys(resources.given).map(labOf);
+  const sideEffects = new SideEffects({ resources, links, signal }, isSimulated ? 'all' : renewed);
+  const unread = new Map<string, Misfit | undefined>();
+  for (const { name } of labs) unread.set(name, await misfitIn(() => sideEffects.watch(labOf(name))));
   const misfits: Misfit[] = [];
   for (const lab of labs) {
     if (!signal?.aborted) onResource?.(lab.name);
-    const misfit = await misfitIn(() => learnResource(lab, misfits, skipsPages));
-    if (misfit?.mayHaveOverwritten) return afterOverwrite(misfit);
+    const misfit =
+      unread.get(lab.name) ?? (await misfitIn(() => learnResource(lab, misfits, skipsPages, sideEffects)));
+    if (misfit?.mayHaveOverwritten) return afterOverwrite(await sideEffects.withOtherHarm(misfit));
     if (misfit !== undefined) misfits.push(misfit);
+    const harm = await misfitIn(() =>
+      sideEffects.check(lab, `writes to ${lab.name}`, { detailed: lab.name }),
+    );
+    if (harm !== undefined) return afterOverwrite(harm);
   }
   // Children come after their parents, and must be deleted before them.
   for (const lab of labs.toReversed()) await misfitIn(() => cleanUp(lab));
+  const harm = await misfitIn(() => sideEffects.check(labs[0]!, 'its last writes', { isCleanedUp: true }));
+  if (harm !== undefined) return afterOverwrite(harm);
   const fitting = labs.filter(({ name }) => !misfits.some(({ resource }) => resource === name));
   const learned = Object.fromEntries(fitting.map(({ name, draft }) => [name, inOrder(draft)]));
-  const notes = fitting.flatMap((lab) => [...lab.notes]);
+  const notes = [...fitting.flatMap((lab) => [...lab.notes]), ...sideEffects.notes];
   const learning = { learned, notes, anomalies: fitting.flatMap((lab) => lab.anomalies.all) };
   return misfits.length === 0 ? learning : { ...misfits[0]!, ...learning, misfits };
 }
@@ -85,19 +97,28 @@ async function misfitIn(experiments: () => Promise<void>): Promise<Misfit | unde
   }
 }
 
-async function learnResource(lab: Lab, misfits: readonly Misfit[], skipsPages: boolean): Promise<void> {
+async function learnResource(
+  lab: Lab,
+  misfits: readonly Misfit[],
+  skipsPages: boolean,
+  sideEffects: SideEffects,
+): Promise<void> {
   const parent = parentNames(lab.name, lab.resources.given).find((name) =>
     misfits.some((each) => each.resource === name),
   );
   if (parent !== undefined) throw lab.misfit('create', [], `its parent ${parent} does not fit`);
   const format = await learnCreateAndRead(lab);
+  // The search for pages sends many creates, which must not follow one that does harm.
+  await sideEffects.check(lab, `creates of ${lab.name}`, { detailed: lab.name });
   if (!lab.draft.read && lab.given.read === undefined)
     lab.note(
       'records are read only through the list, because no request for one was found; ' +
         `if there is one, ${operationAdvice(lab, 'read')}`,
     );
   await learnList(lab, skipsPages);
+  await sideEffects.check(lab, `creates of ${lab.name}`, { only: lab.name });
   await learnUpdate(lab, format);
+  await sideEffects.check(lab, `updates of ${lab.name}`, { only: lab.name });
   await learnConditionalUpdate(lab);
   await dropCopiesFromListView(lab);
   const original = await lab.create();

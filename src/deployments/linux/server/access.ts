@@ -110,7 +110,7 @@ export class ServerAccess {
       declared === undefined && typeof client === 'object' && 'command' in client
         ? new ClientPrograms({ ...client, ...programs })
         : null;
-    this.#session = describedClientOf(target, workload)?.open(options);
+    this.#session = describedClientOf(target, workload)?.open({ ...options, isReal: !options.clock });
   }
 
   client(id: string, nodeId: NodeId): Client & { close(): Promise<void> } {

@@ -1,0 +1,100 @@
+/** Stops the check as soon as its writes have changed a record that existed, in any described resource. */
+import { changesText } from '../../../core/verdict/changed-records.ts';
+import type { Misfit } from '../../../target/described-client.ts';
+import type { Step } from '../../protocol.ts';
+import { harmReport, withoutRenewed } from '../watch/comparison.ts';
+import { type Access, type RecordSource, readList } from '../watch/record-reader.ts';
+import { type CompareOptions, RecordWatch } from '../watch/record-watch.ts';
+import { exampleWithoutParents, loginValues, namesParent } from '../watch/sources.ts';
+import { collectionPath, itemPaths, parseCollection } from './conventions.ts';
+import { ExistingRecords } from './existing-records.ts';
+import { inheritedHeaders } from './item-writes.ts';
+import { DoesNotFit, extended, type Lab, lastResponse } from './lab.ts';
+import { resultAt } from './layout.ts';
+import { pagingCandidates } from './pagination.ts';
+
+/** A server may answer both page 0 and page 1 with its first page. */
+const TRIED_PAGES = 3;
+
+export class SideEffects {
+  /** Those of the latest comparison. */
+  notes: readonly string[] = [];
+  readonly #access: Access;
+  readonly #watch: RecordWatch;
+  readonly #renewed: readonly string[] | 'all';
+
+  /** `renewed` names the data that does not outlive the cluster; see `Renewal`. */
+  constructor(access: Access, renewed: readonly string[] | 'all') {
+    this.#access = access;
+    this.#watch = new RecordWatch(loginValues(access.resources));
+    this.#renewed = renewed;
+  }
+
+  /** Reads the records of a resource. The lab must serve no other purpose, because this changes its draft. */
+  async watch(lab: Lab): Promise<void> {
+    const { resources, given } = lab;
+    const { request, headers } = lab.steps('create').at(-1) ?? {};
+    if (namesParent(resources, given.list ?? [lab.name, request, headers])) return;
+    lab.learn({ example: exampleWithoutParents(resources, given) });
+    const existing = new ExistingRecords(lab);
+    await existing.read();
+    if (!existing.records?.length) return;
+    const { steps, path, first } = existing.list!;
+    const source: RecordSource = {
+      resource: lab.name,
+      example: lab.draft.example,
+      list: steps,
+      ...(first.records === undefined && { rowsPath: path }),
+      idPath: given.views?.list?.[given.id ?? 'id'] || given.id,
+      reads: readCandidates(lab).filter((each) => !namesParent(resources, each)),
+      wholeLength: given.listLimit ?? 0,
+    };
+    const last = extended(steps, -1, resultAt(path)).at(-1)!;
+    const mayHavePages = first.pages <= 1 && /^GET\s/.test(last.request ?? '');
+    const pagings = mayHavePages ? pagingCandidates(lastResponse(first)!, last, 'id') : [];
+    const identity = (row: unknown): string => existing.idOf(row) ?? JSON.stringify(row);
+    for (const { query, ...paging } of pagings) {
+      const list = steps.with(-1, { ...last, ...paging, query: { ...last.query, ...query } });
+      const { rowsPath: _, ...paged } = { ...source, list };
+      const { rows = [] } = (await readList(this.#access, paged, TRIED_PAGES)) ?? {};
+      // A server that ignores the parameter repeats its first page, in which only a counter may differ.
+      const ids = new Set(rows.map(identity));
+      const hasFirstPage = existing.records.every((row) => ids.has(identity(row)));
+      if (hasFirstPage && ids.size > existing.records.length) return this.#watch.add(this.#access, paged);
+    }
+    await this.#watch.add(this.#access, source);
+  }
+
+  /** Throws `DoesNotFit` if a record has changed. `writes` names what the check has just sent. */
+  async check(lab: Lab, writes: string, options: CompareOptions): Promise<void> {
+    const isSimulated = this.#renewed === 'all';
+    if (isSimulated && options.isCleanedUp === undefined) return;
+    const comparison = await this.#watch.compare(this.#access, options);
+    const harmed = isSimulated ? [] : withoutRenewed(comparison.harmed, this.#renewed);
+    const changes = changesText(comparison.harmed.map(({ record }) => record));
+    const harmless = `the check has changed data that each start makes anew: ${changes}`;
+    this.notes = [...(isSimulated ? [] : comparison.notes), ...(changes === '' ? [] : [harmless])];
+    if (harmed.length === 0) return;
+    const headline = `existing records have changed after ${writes}, so the check stopped:`;
+    const { misfit } = lab.misfit('create', [], `${headline}\n${harmReport(harmed)}`);
+    throw new DoesNotFit({ ...misfit, mayHaveOverwritten: true, sideEffect: { ...comparison, harmed } });
+  }
+
+  /** The report of an overwrite names one record, and the same creates may have changed others. */
+  async withOtherHarm(overwrite: Misfit): Promise<Misfit> {
+    if (overwrite.sideEffect !== undefined) return overwrite;
+    const { harmed } = await this.#watch.compare(this.#access, {});
+    if (harmed.length <= 1 && harmed.every(({ resource }) => resource === overwrite.resource))
+      return overwrite;
+    return { ...overwrite, problem: [overwrite.problem, ...harmed.map(({ text }) => text)].join('\n') };
+  }
+}
+
+function readCandidates(lab: Lab): Step[][] {
+  const collection = collectionPath(lab);
+  if (lab.given.read) return [lab.steps('read')];
+  if (lab.given.read === false || collection === undefined) return [];
+  const headers = inheritedHeaders(lab.steps('create')[0] ?? {});
+  const paths = new Set(itemPaths(parseCollection(collection)));
+  return [...paths].map((path) => [{ request: `GET ${path}`, ...(headers && { headers }) }]);
+}

@@ -1,0 +1,66 @@
+/** What a comparison of the existing records has found. It has the user's values, so nothing may store it. */
+import type { ChangedRecord } from '../../../core/verdict/changed-records.ts';
+import type { RecordSource } from './record-reader.ts';
+
+export interface HarmedRecord {
+  readonly record: ChangedRecord;
+  readonly resource: string;
+  /** The change, with the earlier values. */
+  readonly text: string;
+  /** The earlier record, without the values that would differ if a start made it again. */
+  readonly content: string;
+}
+
+/** The state in which a test has left a resource, by which another cluster recognizes the same store. */
+export interface StoreTrace {
+  readonly source: RecordSource;
+  /** The values with marks. */
+  readonly marked: readonly unknown[];
+  /** The `content` of each record. */
+  readonly contents: readonly string[];
+}
+
+export interface Comparison {
+  readonly harmed: readonly HarmedRecord[];
+  /** One for each resource with a harmed record. */
+  readonly traces: readonly StoreTrace[];
+  /** What could not be compared, and the changes that count as harmless. They have no values. */
+  readonly notes: readonly string[];
+}
+
+/** What a new cluster shows of the harm. */
+export interface Renewal {
+  /** The resources that each cluster starts anew, and the `content` of each record that is back. */
+  readonly renewed: readonly string[];
+  /** The resources that still have the records of the test. */
+  readonly lasting: readonly string[];
+}
+
+/** The value with which `WATCH_RECORDS` is invoked. */
+export type WatchRequest =
+  | { readonly step: 'begin' | 'compare' }
+  | { readonly step: 'renewal'; readonly comparison: Comparison };
+
+const SHOWN_RECORDS_MAX = 50;
+
+export function withoutRenewed(harmed: readonly HarmedRecord[], renewed: readonly string[]): HarmedRecord[] {
+  return harmed.filter(({ resource, content }) => !renewed.includes(resource) && !renewed.includes(content));
+}
+
+/** The earlier values, for the terminal, and how to accept the side effect. */
+export function harmReport(harmed: readonly HarmedRecord[]): string {
+  const others = harmed.slice(SHOWN_RECORDS_MAX).map(({ record }) => `${record.id} of ${record.resource}`);
+  const settings = [...new Set(harmed.map(({ resource }) => resource))].map((resource) => {
+    const records = harmed.filter((each) => each.resource === resource);
+    const fields = new Set(records.flatMap(({ record }) => record.fields ?? []));
+    const value = records.every(({ record }) => record.fields) ? `[${[...fields].join(', ')}]` : 'true';
+    return `  ${resource}: { example: …, mayChange: ${value} }`;
+  });
+  return [
+    ...harmed.slice(0, SHOWN_RECORDS_MAX).map(({ text }) => text),
+    ...(others.length > 0 ? [`These records have changed or are gone too: ${others.join(', ')}`] : []),
+    'faultline has restored nothing, and its own records may remain. Give the test a store of its own.',
+    'To accept this side effect instead, add "mayChange" to the resource:',
+    ...settings,
+  ].join('\n');
+}

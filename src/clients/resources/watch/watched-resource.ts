@@ -1,0 +1,231 @@
+/** The records that one resource had before the first write, and how they differ now. */
+import { jsonText } from '../../exact-number.ts';
+import type { Step } from '../../protocol.ts';
+import { isObject } from '../../template.ts';
+import { idRank } from '../learn/conventions.ts';
+import { fieldName } from '../learn/existing-records.ts';
+import { dotted, leavesIn, type Path, partAt, ranked } from '../learn/json-search.ts';
+import { isMarkOfAnyRun } from '../marks.ts';
+import { fieldAt } from '../paths.ts';
+import { contentOf, type FieldChange, type FieldRules, fieldChanges, hasTag } from './field-changes.ts';
+import { type Access, type Listing, type RecordSource, readList, readRecord } from './record-reader.ts';
+
+export interface Original {
+  readonly id: string;
+  /** The record as the list showed it. */
+  readonly row: unknown;
+  /** The record as a read showed it, if that has more than the list. */
+  detail?: unknown;
+  /** The length of the shortest list that lacked the record. */
+  missingAtLength?: number;
+}
+
+export interface Difference {
+  readonly original: Original;
+  /** Absent if the record is gone. */
+  readonly changes?: readonly FieldChange[];
+}
+
+export interface Differences {
+  readonly differences: readonly Difference[];
+  /** The number of records whose state no response has shown. */
+  readonly unseen: number;
+  /** The whole list, with the records of the test. */
+  readonly rows: readonly unknown[];
+}
+
+export const WATCHED_MAX = 1000;
+/** The number of records that are also compared in the fields that only a read shows. */
+const DETAILS_MAX = 20;
+/** The number of records that one comparison reads because the list lacks them. */
+const LOOKUPS_MAX = 200;
+
+export class WatchedResource {
+  readonly source: RecordSource;
+  readonly rules: FieldRules;
+  originals: readonly Original[] = [];
+  /** The list was too long to watch all of its records. */
+  isPartial = false;
+  /** The fields that have changed between two readings without a write. */
+  readonly #restless = new Set<string>();
+  /** The fields that a read shows otherwise than the list does. */
+  readonly #abridged = new Set<string>();
+  #idPath: string | undefined;
+  #read: { readonly steps: readonly Step[]; readonly path: Path } | undefined;
+  #wholeLength: number;
+
+  constructor(source: RecordSource, isTagged: FieldRules['isTagged']) {
+    this.source = source;
+    const written = new Set(leavesIn(source.example).map(({ path }) => fieldName(path)));
+    this.rules = { written, isTagged };
+    this.#wholeLength = source.wholeLength;
+  }
+
+  /** Reads everything twice, which shows the fields that change by themselves or by being read. */
+  async begin(access: Access): Promise<boolean> {
+    const first = await readList(access, this.source);
+    if (first === undefined) return false;
+    const rows = this.#ofUser(first).slice(0, WATCHED_MAX);
+    if (rows.length === 0) return true;
+    const [likeliest] = this.#idPaths(rows);
+    this.#idPath = likeliest;
+    await this.#findRead(access, rows[0]);
+    const details = await this.#details(access, rows);
+    const second = await readList(access, this.source);
+    if (second === undefined) return false;
+    const again = this.#ofUser(second);
+    // A counter is unique by chance, but does not name a record twice.
+    this.#idPath = this.#idPaths(rows).find((path) => {
+      const values = new Set(again.map((row) => jsonText(fieldAt(row, path) ?? null)));
+      return 2 * rows.filter((row) => values.has(jsonText(fieldAt(row, path)))).length > rows.length;
+    });
+    if (this.#idPath !== likeliest) this.#read = undefined;
+    const now = this.#byId(again);
+    this.originals = [...this.#byId(rows)].flatMap(([id, row]) => {
+      if (!now.has(id)) return [];
+      this.ignore(fieldChanges(row, now.get(id), this.rules));
+      const detail = this.#read && details.get(id);
+      for (const { field } of detail ? fieldChanges(now.get(id), detail, this.rules) : [])
+        this.#abridged.add(field);
+      return [{ id, row: now.get(id), detail }];
+    });
+    this.isPartial = again.length > WATCHED_MAX || !second.isFinished;
+    this.#wholeLength = Math.max(this.#wholeLength, second.rows.length);
+    return true;
+  }
+
+  ignore(changes: readonly FieldChange[]): void {
+    for (const { field } of changes) this.#restless.add(field);
+  }
+
+  async compare(access: Access, readsDetails: boolean): Promise<Differences> {
+    const listing = await readList(access, this.source);
+    if (listing === undefined) return { differences: [], unseen: this.originals.length, rows: [] };
+    const now = this.#byId(listing.rows);
+    this.#wholeLength = Math.max(this.#wholeLength, listing.rows.length);
+    const differences: Difference[] = [];
+    let [unseen, lookups] = [0, 0];
+    for (const original of this.originals) {
+      const row = now.get(original.id);
+      const isRead =
+        row === undefined ? lookups++ < LOOKUPS_MAX : readsDetails && original.detail && this.#abridged.size;
+      const detail = isRead ? await this.#readOne(access, original.row) : undefined;
+      if (row !== undefined) delete original.missingAtLength;
+      if (row !== undefined || detail) differences.push(this.#difference(original, row, detail));
+      else if (detail === null || this.#isProvenMissing(original, listing)) differences.push({ original });
+      else unseen++;
+    }
+    const found = differences.filter(({ changes }) => changes?.length !== 0);
+    return { differences: found, unseen, rows: listing.rows };
+  }
+
+  contentOf(row: unknown): string {
+    return contentOf(row, this.#idPath);
+  }
+
+  get idPath(): string | undefined {
+    return this.#idPath;
+  }
+
+  #difference(original: Original, row: unknown, detail: unknown): Difference {
+    const between = (before: unknown, after: unknown): FieldChange[] =>
+      before && after ? fieldChanges(before, after, this.rules) : [];
+    // Only the fields that the list and a read show alike can be compared across the two.
+    const across = between(original.row, row === undefined && !original.detail && detail).filter(
+      ({ field, before, after }) => !this.#abridged.has(field) && before !== undefined && after !== undefined,
+    );
+    const all = [...between(original.row, row), ...between(original.detail, detail), ...across];
+    const changes = [...new Map(all.map((each) => [each.field, each])).values()].filter(
+      ({ field, kind }) => kind !== 'drift' && !this.#restless.has(field),
+    );
+    // A record of the test has taken the id, so the user needs all earlier values.
+    const isReplaced = changes.some(({ kind, after }) => kind === 'edit' && hasTag(after, this.rules));
+    return isReplaced ? { original } : { original, changes };
+  }
+
+  /** A list may be cut at its length, unless the server has also sent a longer one. */
+  #isProvenMissing(original: Original, { rows, isFinished }: Listing): boolean {
+    if (!isFinished) return false;
+    original.missingAtLength = Math.min(original.missingAtLength ?? Infinity, rows.length);
+    return original.missingAtLength < this.#wholeLength;
+  }
+
+  /** Earlier runs leave records behind, and a parallel run is still changing its own. */
+  #ofUser({ rows }: Listing): unknown[] {
+    const examples = leavesIn(this.source.example);
+    const isOfTest = (row: unknown): boolean =>
+      leavesIn(row).some(({ path, value }) =>
+        examples.some(
+          (each) =>
+            path.includes(fieldName(each.path)) &&
+            (this.rules.isTagged(value) || isMarkOfAnyRun(each.value, value)),
+        ),
+      );
+    return rows.filter((row) => isObject(row) && !isOfTest(row));
+  }
+
+  /** The fields in which all rows differ, the likeliest id first. */
+  #idPaths(rows: readonly unknown[]): string[] {
+    const rank = (path: Path): number => {
+      const byName = idRank(fieldName(path));
+      return dotted(path) === this.source.idPath ? -1 : (byName === 1 ? 0 : byName + 1) + path.length / 10;
+    };
+    const paths = leavesIn(rows[0])
+      .filter(({ value }) => value !== null && typeof value !== 'boolean')
+      .map(({ path }) => path)
+      .filter((path) => path.every((name) => typeof name === 'string'));
+    const isUnique = (path: Path): boolean =>
+      new Set(rows.map((row) => String(partAt(row, path)))).size === rows.length;
+    return ranked(paths, rank).filter(isUnique).map(dotted);
+  }
+
+  #idOf(row: unknown): string {
+    return this.#idPath === undefined ? jsonText(row) : String(fieldAt(row, this.#idPath));
+  }
+
+  /** If a record of the test shares a value that was taken for the id, the user's record wins. */
+  #byId(rows: readonly unknown[]): Map<string, unknown> {
+    const byId = new Map<string, unknown>();
+    for (const row of rows)
+      if (!byId.has(this.#idOf(row)) || !hasTag(row, this.rules)) byId.set(this.#idOf(row), row);
+    return byId;
+  }
+
+  /** A request counts as the read if its response has the values of the row, perhaps inside an envelope. */
+  async #findRead(access: Access, row: unknown): Promise<void> {
+    if (this.#idPath === undefined) return;
+    const leaves = leavesIn(row).filter(({ value }) => value !== null);
+    for (const steps of this.source.reads) {
+      const body = await readRecord(access, this.source, steps, fieldAt(row, this.#idPath));
+      const shared = (root: Path): number =>
+        leaves.filter(({ path, value }) => `${partAt(body, [...root, ...path])}` === `${value}`).length;
+      const roots = leavesIn(body).flatMap(({ path }) => [path.slice(0, 1), path.slice(0, 2)]);
+      const named = roots.filter((root) => root.every((name) => typeof name === 'string'));
+      const distinct = new Map([[], ...named].map((root) => [dotted(root), root]));
+      const [path] = ranked([...distinct.values()], (root) => -shared(root));
+      if (shared(path!) === 0) continue;
+      this.#read = { steps, path: path! };
+      return;
+    }
+  }
+
+  async #details(access: Access, rows: readonly unknown[]): Promise<Map<string, unknown>> {
+    const details = new Map<string, unknown>();
+    for (const row of rows.slice(0, DETAILS_MAX)) {
+      const [first, second] = [await this.#readOne(access, row), await this.#readOne(access, row)];
+      if (!first || !second) continue;
+      this.ignore(fieldChanges(first, second, this.rules));
+      details.set(this.#idOf(row), second);
+    }
+    return details;
+  }
+
+  /** Some servers answer the read of a missing record with an empty object or with an error in the body. */
+  async #readOne(access: Access, row: unknown): Promise<unknown> {
+    if (this.#read === undefined) return undefined;
+    const body = await readRecord(access, this.source, this.#read.steps, fieldAt(row, this.#idPath!));
+    if (!body) return body;
+    const record = partAt(body, this.#read.path);
+    return isObject(record) && Object.keys(row as object).some((name) => name in record) ? record : null;
+  }
+}
