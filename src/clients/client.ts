@@ -50,9 +50,8 @@ export class SessionClient implements AsyncClient {
       return { type: 'ok', value: await findApiDocument(session, this.#link, signal) };
     }
     if (op.f === WATCH_RECORDS) {
-      const resources = session.resources!;
       const { watch } = op.value as { readonly watch: WatchRequest };
-      return this.#withAllLinks((links) => resources.watchRecords({ resources, links, signal }, watch));
+      return this.#withAllLinks((links) => session.resources!.watchRecords(links, watch, signal));
     }
     if (op.f === FIND_DATA) {
       // Marks tell the records of a run from all others, so the system need not be empty.

@@ -13,8 +13,6 @@ import { fieldAt, pathsIn } from './paths.ts';
 import { type OuterSession, Resource, type ResourceAttempt, type ResourceContext } from './resource.ts';
 import { ResourceClient } from './resource-client.ts';
 import type { Comparison, Renewal, WatchRequest } from './watch/comparison.ts';
-import type { Access } from './watch/record-reader.ts';
-import type { RecordWatch } from './watch/record-watch.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 const FUNCTIONS: readonly string[] = ['create', 'read', 'update', 'delete', 'list'];
@@ -35,7 +33,7 @@ export class ResourceSession implements ResourceContext {
   readonly #createdParents = new Set<string>();
   /** The set-up of a real run writes its parents before the run can ask for the watch. */
   readonly #watchesBeforeParents: boolean;
-  #watch: Promise<RecordWatch> | undefined;
+  #compareRecords: ((links: readonly Link[]) => Promise<Comparison>) | undefined;
 
   constructor(session: OuterSession, options: SessionOptions) {
     const { resources, opTimeoutMs = DEFAULT_TIMEOUT_MS, isReal = false } = options;
@@ -69,7 +67,7 @@ export class ResourceSession implements ResourceContext {
 
   /** Creates the record that placeholders such as `{posts.id}` refer to. The load never touches it. */
   async createParent(link: Link, resource: Resource, limits: Limits): Promise<ResourceAttempt> {
-    if (this.#watchesBeforeParents) await this.#beginWatch({ resources: this, links: [link] });
+    if (this.#watchesBeforeParents) await this.watchRecords([link], { step: 'begin' });
     const key = this.marks.spare();
     const fields = Object.fromEntries((resource.description.fields ?? []).map((path) => [path, key]));
     const attempt = await resource.send(link, 'create', { key, fields }, limits);
@@ -89,26 +87,24 @@ export class ResourceSession implements ResourceContext {
   }
 
   /** Serves `WATCH_RECORDS`. */
-  async watchRecords(access: Access, request: WatchRequest): Promise<Comparison | Renewal | null> {
-    const { renewalOf } = await import('./watch/record-watch.ts');
+  async watchRecords(
+    links: readonly Link[],
+    request: WatchRequest,
+    signal?: AbortSignal,
+  ): Promise<Comparison | Renewal | null> {
+    const { RecordWatch, renewalOf } = await import('./watch/record-watch.ts');
+    const { describedSource, loginValues } = await import('./watch/sources.ts');
+    const access = { resources: this, links, signal };
     if (request.step === 'renewal') return renewalOf(access, request.comparison);
-    if (request.step === 'compare') return (await this.#watch)?.compare(access, {}) ?? null;
-    await this.#beginWatch(access);
+    if (request.step === 'compare') return this.#compareRecords?.(links) ?? null;
+    if (this.#compareRecords !== undefined) return null;
+    const watch = new RecordWatch(loginValues(this));
+    for (const [name, description] of Object.entries(this.#executed)) {
+      const source = describedSource(this, name, description);
+      if (source !== undefined) await watch.add(access, source);
+    }
+    this.#compareRecords = (later) => watch.compare({ resources: this, links: later }, {});
     return null;
-  }
-
-  #beginWatch(access: Access): Promise<RecordWatch> {
-    this.#watch ??= (async () => {
-      const { RecordWatch } = await import('./watch/record-watch.ts');
-      const { describedSource, loginValues } = await import('./watch/sources.ts');
-      const watch = new RecordWatch(loginValues(this));
-      for (const [name, description] of Object.entries(this.#executed)) {
-        const source = describedSource(this, name, description);
-        if (source !== undefined) await watch.add(access, source);
-      }
-      return watch;
-    })();
-    return this.#watch;
   }
 
   async perform(link: Link, op: Invocation, { signal }: Limits): Promise<Attempt> {

@@ -286,7 +286,7 @@ it('sends whole records if a stale cache hides what a partial update erases', as
 describe("the user's records stay as they are", () => {
   it.each([0, -5000])('if one has an integer that differs from a mark by %i', async (difference) => {
     const api = new MockApi();
-    await checked({ [PATH]: { title: 'a', stars: 1 } }, (request) => {
+    await checked({ [PATH]: { example: { title: 'a', stars: 1 }, mayChange: ['stars'] } }, (request) => {
       if (request.method === 'POST') api.live[0].fields.stars = request.body.stars + difference;
       return api.respond(request);
     });

@@ -2,8 +2,8 @@
 import { changesText } from '../../../core/verdict/changed-records.ts';
 import type { Misfit } from '../../../target/described-client.ts';
 import type { Step } from '../../protocol.ts';
-import { harmReport, withoutRenewed } from '../watch/comparison.ts';
-import { type Access, type RecordSource, readList } from '../watch/record-reader.ts';
+import { harmReport, type RecordSource, withoutRenewed } from '../watch/comparison.ts';
+import { type Access, readList } from '../watch/record-reader.ts';
 import { type CompareOptions, RecordWatch } from '../watch/record-watch.ts';
 import { exampleWithoutParents, loginValues, namesParent } from '../watch/sources.ts';
 import { collectionPath, itemPaths, parseCollection } from './conventions.ts';

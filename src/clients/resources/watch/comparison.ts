@@ -1,6 +1,22 @@
 /** What a comparison of the existing records has found. It has the user's values, so nothing may store it. */
 import type { ChangedRecord } from '../../../core/verdict/changed-records.ts';
-import type { RecordSource } from './record-reader.ts';
+import type { ExampleRecord } from '../../../target/resource-description.ts';
+import type { Step } from '../../protocol.ts';
+import type { Path } from '../learn/json-search.ts';
+
+/** How to read the records of a resource. It is plain data, so that another cluster can use it. */
+export interface RecordSource {
+  readonly resource: string;
+  readonly example: ExampleRecord;
+  readonly list: readonly Step[];
+  /** Where a response has its records, if `list` does not say so. */
+  readonly rowsPath?: Path;
+  readonly idPath?: string | undefined;
+  /** The requests that may read one record, the likeliest first. */
+  readonly reads: readonly (readonly Step[])[];
+  /** The length up to which the list is known to be whole. */
+  readonly wholeLength: number;
+}
 
 export interface HarmedRecord {
   readonly record: ChangedRecord;

@@ -1,27 +1,13 @@
 /** Reads the records of one resource, whoever has created them. The cost of each reading is bounded. */
-import type { ResourceDescription } from '../../../target/resource-description.ts';
 import type { Link } from '../../link.ts';
 import type { Step } from '../../protocol.ts';
 import { resultOf, Unexpected } from '../../result.ts';
 import { isObject } from '../../template.ts';
 import type { ResourceOperation } from '../descriptions.ts';
-import { type Path, partAt } from '../learn/json-search.ts';
+import { partAt } from '../learn/json-search.ts';
 import type { RecordId, ResourceArguments, ResourceAttempt } from '../resource.ts';
 import type { ResourceSession } from '../resource-session.ts';
-
-/** How to read the records of a resource. It is plain data, so that another cluster can use it. */
-export interface RecordSource {
-  readonly resource: string;
-  readonly example: ResourceDescription<Step>['example'];
-  readonly list: readonly Step[];
-  /** Where a response has its records, if `list` does not say so. */
-  readonly rowsPath?: Path;
-  readonly idPath?: string | undefined;
-  /** The requests that may read one record, the likeliest first. */
-  readonly reads: readonly (readonly Step[])[];
-  /** The length up to which the list is known to be whole. */
-  readonly wholeLength: number;
-}
+import type { RecordSource } from './comparison.ts';
 
 export interface Listing {
   readonly rows: readonly unknown[];

@@ -3,13 +3,12 @@
  * the older ones, a delete may purge the records of another resource, and a store may evict its oldest.
  */
 import { changeText } from '../../../core/verdict/changed-records.ts';
-import { plural } from '../../../text/format.ts';
 import { jsonText } from '../../exact-number.ts';
 import { sleep } from '../../timers.ts';
 import { dotted, leavesIn } from '../learn/json-search.ts';
-import type { Comparison, HarmedRecord, Renewal, StoreTrace } from './comparison.ts';
+import type { Comparison, HarmedRecord, RecordSource, Renewal, StoreTrace } from './comparison.ts';
 import { contentOf, type FieldChange, isTime } from './field-changes.ts';
-import { type Access, type RecordSource, readList } from './record-reader.ts';
+import { type Access, readList } from './record-reader.ts';
 import { type Difference, type Differences, type Original, WatchedResource } from './watched-resource.ts';
 
 export interface CompareOptions {
@@ -162,7 +161,7 @@ function notesOn(access: Access, watched: WatchedResource, { differences, unseen
   const moved = changes.filter((each) => !isAccepted(access, watched, each)).map(({ field }) => field);
   const fields = [...new Set(moved)].join(', ');
   return [
-    ...(unseen > 0 ? [`${resource}: ${plural(unseen, 'existing record')} could not be read again`] : []),
+    ...(unseen > 0 ? [`${resource}: ${unseen} of the existing records could not be read again`] : []),
     ...(fields ? [`${resource}: existing records have changed in ${fields}, which seems to be derived`] : []),
   ];
 }

@@ -5,7 +5,7 @@ import { placeholdersIn } from '../../template.ts';
 import { operationSteps, resourcesNamedBy } from '../descriptions.ts';
 import { leavesIn } from '../learn/json-search.ts';
 import type { ResourceSession } from '../resource-session.ts';
-import type { RecordSource } from './record-reader.ts';
+import type { RecordSource } from './comparison.ts';
 
 type Description = ResourceDescription<Step>;
 type Example = Description['example'];

@@ -7,8 +7,9 @@ import { fieldName } from '../learn/existing-records.ts';
 import { dotted, leavesIn, type Path, partAt, ranked } from '../learn/json-search.ts';
 import { isMarkOfAnyRun } from '../marks.ts';
 import { fieldAt } from '../paths.ts';
+import type { RecordSource } from './comparison.ts';
 import { contentOf, type FieldChange, type FieldRules, fieldChanges, hasTag } from './field-changes.ts';
-import { type Access, type Listing, type RecordSource, readList, readRecord } from './record-reader.ts';
+import { type Access, type Listing, readList, readRecord } from './record-reader.ts';
 
 export interface Original {
   readonly id: string;
@@ -139,7 +140,9 @@ export class WatchedResource {
       ({ field, kind }) => kind !== 'drift' && !this.#restless.has(field),
     );
     // A record of the test has taken the id, so the user needs all earlier values.
-    const isReplaced = changes.some(({ kind, after }) => kind === 'edit' && hasTag(after, this.rules));
+    const isReplaced =
+      changes.some(({ kind, after }) => kind === 'edit' && hasTag(after, this.rules)) &&
+      [...this.rules.written].every((name) => changes.some(({ field }) => field.split('.').includes(name)));
     return isReplaced ? { original } : { original, changes };
   }
 
