@@ -63,10 +63,11 @@ it('is unknown for every command if the load removes a record, and stores none o
 });
 
 it('ends a soak after the seed that has removed a record', async () => {
-  const { exitCode, stdout } = await userWith(ownStore(), 'load').run(
+  const { exitCode, stdout, stderr } = await userWith(ownStore(), 'load').run(
     `soak ${OPTIONS} --seeds 3 --jobs 1 --nemesis none`,
   );
   expect(stdout).toMatch(/1 seed.*the record 1 of \/notes is gone/s);
+  expect(stderr).toContain('"title": "dear diary"');
   expect(exitCode).toBe(2);
 });
 
