@@ -6,6 +6,7 @@
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { missingPrograms } from '../../../runtimes/host-programs.ts';
+import { workingDirectory } from '../../server/working-directory.ts';
 import type { ServerSpec } from './spec.ts';
 
 const FIRST_USER_ID = 1000;
@@ -13,16 +14,20 @@ const NOBODY_ID = 65_534;
 /** The kernel kills the program when its parent dies, even while it is stopped. */
 const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL'] as const;
 
-/** $1: a directory to hide, $2: the data directory below it, which is mounted again at the same path. */
+/** Only the real root can enter the data directory by its path, so this precedes the user namespace. */
+const ENTER = 'cd "$1" && shift && exec "$@"';
+/**
+ * $1: a directory to hide, $2: the data directory below it, which is mounted again at the same path, $3: the
+ * working directory.
+ */
 const REMOUNT = `
-cwd=$(pwd -P) && cd "$2" &&
 mount -n -t tmpfs -o mode=755 tmpfs "$1" && mkdir -p "$2" && mount -n --no-canonicalize --rbind . "$2" &&
-cd "$cwd" && shift 2 && exec "$@"`;
+cd "$3" && shift 3 && exec "$@"`;
 
 export function serverWrapper({ command, user, dataDirectory }: ServerSpec): readonly string[] {
   const mustHide = command.refusesRoot === true && (user?.uid ?? process.getuid?.()) === 0;
   return [
-    ...(mustHide ? [...keepReachable(dataDirectory), ...asUnprivilegedUser()] : []),
+    ...(mustHide ? [...keepReachable(command, dataDirectory), ...asUnprivilegedUser()] : []),
     // Last, because a change of credentials clears the parent-death signal.
     ...(missingPrograms(['setpriv']).length === 0 ? DIES_WITH_PARENT : []),
   ];
@@ -41,7 +46,7 @@ function asUnprivilegedUser(): string[] {
  * PostgreSQL then stays in its bin directory and creates its data there. A private mount makes that path
  * reachable.
  */
-function keepReachable(dataDirectory: string): string[] {
+function keepReachable(command: ServerSpec['command'], dataDirectory: string): string[] {
   const path = realpathSync(dataDirectory);
   let outermostClosed: string | undefined;
   for (let dir = dirname(path); dir !== '/'; dir = dirname(dir)) {
@@ -50,16 +55,7 @@ function keepReachable(dataDirectory: string): string[] {
     if ((mode & searchBit) === 0) outermostClosed = dir;
   }
   if (outermostClosed === undefined) return [];
-  return [
-    'unshare',
-    '--user',
-    '--map-root-user',
-    '--mount',
-    'sh',
-    '-c',
-    REMOUNT,
-    'sh',
-    outermostClosed,
-    path,
-  ];
+  const { cwd } = workingDirectory(command, path);
+  const unshare = ['unshare', '--user', '--map-root-user', '--mount'];
+  return ['sh', '-c', ENTER, 'sh', path, ...unshare, 'sh', '-c', REMOUNT, 'sh', outermostClosed, path, cwd];
 }
