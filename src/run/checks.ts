@@ -63,7 +63,7 @@ export async function loadChecks(request: ChecksRequest, catalog: Catalog): Prom
 }
 
 export function checkRun(run: CheckedRun): CheckResult[] {
-  const { checks, evidence, history, logs = [] } = run;
+  const { checks, evidence, history } = run;
   const results: CheckResult[] = [];
   if (checks.listed.length > 0 && isCheckable(evidence, countOutcomes(history))) {
     // A live run retains all of its log lines only for a checker that reads them.
@@ -71,10 +71,14 @@ export function checkRun(run: CheckedRun): CheckResult[] {
     results.push(...runCheckers(checks.listed, readsLogs ? run : { ...run, logs: undefined }));
     results.push(...freeResults(run, results));
   }
-  // A violated assertion counts even if the system never became ready, or no operation succeeded.
-  if (checks.assertions && hasAssertions(logs) && !results.some(({ checker }) => checker === ASSERTIONS))
-    results.push(...runCheckers([checks.assertions], run));
   return results;
+}
+
+/** A violated assertion counts even if the system never became ready, or no operation succeeded. */
+export function checkAssertions(run: CheckedRun, earlier: readonly CheckResult[]): CheckResult[] {
+  const { checks, logs = [] } = run;
+  const isDue = hasAssertions(logs) && !earlier.some(({ checker }) => checker === ASSERTIONS);
+  return checks.assertions && isDue ? runCheckers([checks.assertions], run) : [];
 }
 
 function hasAssertions(logs: readonly LogLine[]): boolean {
