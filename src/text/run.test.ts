@@ -168,3 +168,14 @@ it.each([
     "node db: process 0's effects (op 2)",
   ]);
 });
+
+it('a brief failure shows each different crash once', () => {
+  const exit = (message) => ({ type: 'node-exit', message, ops: [], crash: { message, output: [] } });
+  const anomalies = ['no mailer 1', 'no mailer 2', 'no ledger 3'].map(exit);
+  const lines = checkLines([{ checker: 'node-exits', valid: false, anomalies }], paint, true);
+  expect(lines.slice(1).map((line) => line.trim())).toEqual([
+    'node-exit: no mailer 1',
+    'node-exit: no ledger 3',
+    '… and 1 more',
+  ]);
+});

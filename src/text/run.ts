@@ -3,6 +3,7 @@
  * run. It is short on purpose; the report has the rest.
  */
 
+import { crashIdentity } from '../core/crash.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
@@ -141,8 +142,11 @@ function witnessLines(
   detail: WitnessDetail,
 ): string[] {
   const ranked = inReadingOrder(check.anomalies);
-  // One witness of each type comes before a second of any.
-  const firsts = ranked.filter((each) => each === ranked.find(({ type }) => type === each.type));
+  // One witness of each kind comes before a second of any. Different crashes and assertions share a type.
+  const kinds = ranked.map(({ type, crash, assertion }) =>
+    JSON.stringify([type, crash && crashIdentity(crash), assertion]),
+  );
+  const firsts = ranked.filter((_, i) => kinds.indexOf(kinds[i]!) === i);
   const anomalies = [...new Set([...firsts, ...ranked])];
   const shownCount = Math.min(
     anomalies.length,
