@@ -21,6 +21,8 @@ import type { Parts } from './assemble.ts';
 import { EarlierContents } from './earlier-contents.ts';
 
 const IF_HARMLESS = 'Keep test data in {data}, and list each file that holds no real data under "mayChange".';
+const IF_LOG =
+  'To silence this for a log, a cache or a pid file, list it under "mayChange". Keep data in {data}.';
 /** A store under `mayChange` keeps the records of the check, and the run would then be refused. */
 export const IF_NO_STORE = [
   'This workload must start without data, so its store cannot be a file of yours.',
@@ -175,10 +177,19 @@ export class UserFileBackup {
       this.#noted.add(realPath(file));
     }
     if (files.length === 0) return copies;
-    const advice = this.needsEmptyStore ? ['Keep test data in {data}.', ...IF_NO_STORE] : [IF_HARMLESS];
+    const data = files.filter((file) => this.files.matters(file));
+    const storeAdvice = this.needsEmptyStore ? ['Keep test data in {data}.', ...IF_NO_STORE] : [IF_HARMLESS];
+    const advice = data.every((file) => this.files.isLogOrCache(file)) ? [IF_LOG] : storeAdvice;
+    // A store that only appends, such as an append-only file under logs/, looks like a log.
+    const grown = data.flatMap((file) => {
+      const prefix = this.#prefixes.get(file);
+      if (!prefix?.size || this.hasCopy(file) || !startsWith(file, prefix)) return [];
+      return `${shownPaths([file])} has only grown, so it has no copy: its first ${prefix.size} bytes are its earlier content`;
+    });
     return [
       `${shownPaths(files)} changed during the run; {dir} is your directory, not a copy`,
-      ...(files.some((file) => this.files.matters(file)) ? advice : []),
+      ...(data.length > 0 ? advice : []),
+      ...grown,
       ...copies,
     ];
   }

@@ -111,7 +111,8 @@ export class PrivateView {
     if (written.length === 0) return;
     const lines = [
       `the run wrote to a private copy of ${shownPaths(written)}; your own files are unchanged`,
-      'Disk faults and wipes reach only {data}, so keep the data of a server there. To keep an output, list it under "mayChange".',
+      'Disk faults and wipes reach only {data}, so keep the data of a server there. ' +
+        'List only a log or a report under "mayChange", because the run then changes the real file.',
     ];
     await oncePerSeries(series, ['discarded files', real], async () => onNote(lines.join('\n')));
   }
