@@ -39,8 +39,8 @@ function blocksOf(rows: readonly Row[], idOf: (row: Row) => unknown): Row[][] | 
 /**
  * Client 1 reads and writes with the id 7, and client 2 does so in between with the id 8. As single
  * operations the four rows are fine, but as transactions they lose an update. A request id has one row, a
- * batch number spans several clients, and the writes of a host are read before its last row, so none of those
- * is asked about.
+ * batch ends before the next one starts, and the writes of a host are read before its last row, so none of
+ * those is asked about.
  */
 export function askAboutTransactions(draft: Draft): Question | undefined {
   const { mapping } = draft;
@@ -50,6 +50,7 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
     mapping.columns.transaction = mapping.columns.process;
   if (mapping.has('statement') && !mapping.has('transaction'))
     throw draft.rejection('the numbers of statements need clients; map them with --fields process=NAME');
+  if (mapping.isGiven('transaction')) return askAboutSharedIds(draft);
   if (!draft.lacks('transaction') || !draft.calls.some(stores) || !draft.calls.every(isStatement))
     return undefined;
   const rows = byStart(rowsOf(draft, draft.consecutiveCalls));
@@ -62,13 +63,27 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
   const saysCommitted = draft.records.some((record) =>
     Object.values(record).some((each) => boundaryOf(each) === 'commit'),
   );
+  const endsOnce = (group: readonly Row[]) => !group.slice(0, -1).some(({ kind }) => endsTransaction(kind));
   const candidates = draft.spare().filter((column) => {
     const groups = statementGroups(draft, rows, column);
     if (groups === undefined || groups.every(({ length }) => length === 1)) return false;
-    if (hasBoundaries)
-      return groups.every((group) => !group.slice(0, -1).some(({ kind }) => endsTransaction(kind)));
+    if (hasBoundaries) return groups.every(endsOnce);
     return interleave(groups) && (saysCommitted || resembleTransactions(draft, groups));
   });
+  const pooled = (candidates.length > 0 ? [] : draft.spare()).filter((column) => {
+    const groups = pooledGroups(rows, column);
+    if (groups === undefined || !groups.every(endsOnce) || !areDense(byStart(groups.flat()), groups))
+      return false;
+    return hasBoundaries || (interleave(groups) && resembleTransactions(draft, groups));
+  });
+  if (pooled.length > 0)
+    return {
+      message: `${quotedNames(pooled.map(({ path }) => path))} may group the records of several clients into transactions`,
+      answers: [
+        ...pooled.map(({ path }) => ({ options: { fields: { transaction: path, process: '' } } })),
+        ignoring(pooled),
+      ],
+    };
   if (hasBoundaries) {
     // Each client's statements between two commits are a transaction, whether or not a column says so.
     mapping.columns.transaction = candidates.length === 1 ? candidates : mapping.columns.process;
@@ -88,6 +103,38 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
     message: `${quotedNames(columns.map(({ path }) => path))} may group the records into transactions`,
     answers: [...whichColumn(field, columns).answers, ignoring(columns)],
   };
+}
+
+/**
+ * Thread 1 reads with the id 7, and thread 3 then writes with it. Either a pool ran the statements of one
+ * transaction on two threads, or each client has its own ids.
+ */
+function askAboutSharedIds(draft: Draft): Question | undefined {
+  const { mapping } = draft;
+  const [column] = mapping.columns.transaction;
+  const rows = byStart(rowsOf(draft, draft.consecutiveCalls));
+  if (!column || !pooledGroups(rows, column) || statementGroups(draft, rows, column)) return undefined;
+  const message =
+    `several clients share an id in ${quotedNames([column.path])}; ` +
+    'their statements are one transaction only with --fields process=';
+  if (!mapping.isGiven('process'))
+    return {
+      message,
+      answers: [
+        { options: { fields: { process: '' } } },
+        { options: { fields: { process: mapping.path('process') } }, isLiteral: true },
+      ],
+    };
+  mapping.assumptions.push(message);
+  return undefined;
+}
+
+/** The rows of each id, if some id has several clients and the rows of each id follow each other. */
+function pooledGroups(rows: readonly Row[], column: Column): Row[][] | undefined {
+  const idOf = ({ request }: Row) => column.in(request);
+  const named = rows.filter((row) => !isBlank(idOf(row)) && typeof idOf(row) !== 'boolean');
+  const groups = [...groupedBy(named, idOf).values()];
+  return groups.every(areSequential) && groups.some((each) => byClient(each).length > 1) ? groups : undefined;
 }
 
 /**
@@ -188,6 +235,10 @@ function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
   const readsOthers = (group: readonly Row[]) =>
     group.some((row) => observes(row) && observes(group.find((each) => keyOf(each) === keyOf(row))!));
   if (mayBeClients && (rows.length > groups.length * CLIENT_STATEMENTS_MEAN_MAX || !short.some(readsOthers)))
+    return false;
+  // Clients also share the revision of a write that they read, and a default that all reads have.
+  const isPooled = groups.some((group) => byClient(group).length > 1);
+  if (isPooled && (short.length < 2 || !short.some((group) => readsOthers(group) && group.some(stores))))
     return false;
   const versionOf = ({ request }: Row, value: unknown) => valueId([mapping.get('key', request), value]);
   const writes = groups.flatMap((group) => group.filter(stores).map((row) => ({ row, group })));
