@@ -10,7 +10,7 @@ import { resultIn, valueId } from './data-columns.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import type { Column } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
-import { refusalMarks } from './refusals.ts';
+import { refusalHint, refusalMarks } from './refusals.ts';
 
 /** After more writes than these, a column with only 0 and 1 is a flag, and not a revision. */
 const WRITES_WITH_ONE_REVISION_MAX = 4;
@@ -101,13 +101,13 @@ function argumentQuestion(
 ): Question | undefined {
   if (candidates.length === 0) return undefined;
   const paths = candidates.map(({ path }) => path);
+  const marks = refusalMarks(draft, candidates);
   // A column that may also mark refused updates is not ignored yet.
   const literal =
-    refusalMarks(draft, candidates).length > 0
-      ? { options: { fields: { [field]: '' } }, isLiteral: true }
-      : ignoring(candidates);
+    marks.length > 0 ? { options: { fields: { [field]: '' } }, isLiteral: true } : ignoring(candidates);
+  const hint = `${quotedNames(paths)} ${effect}; --fields ${field}=NAME leaves the affected reads unchecked`;
   return {
-    message: `${quotedNames(paths)} ${effect}; --fields ${field}=NAME leaves the affected reads unchecked`,
+    message: marks.length > 0 ? `${refusalHint(marks)}; alternatively, ${hint}` : hint,
     answers: [literal, { options: { fields: { [field]: paths.join('+') } }, isRelaxed: true }],
   };
 }

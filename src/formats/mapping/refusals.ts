@@ -8,6 +8,8 @@ import { byClient, byStart, groupedBy, type Row, rowsOf } from './rows.ts';
 /** A column with more values than these, or with more that stand for success, is a measurement. */
 const CODES_MAX = 8;
 const SUCCESS_CODES_MAX = 2;
+/** Stands for all revisions, ids or other values that a response may carry. No code has a plus sign. */
+const ANY_VALUE = '+';
 
 /** A cell as `--fields unacknowledged=NAME:CODE+CODE` spells it. */
 export function codeOf(cell: unknown): string {
@@ -23,9 +25,8 @@ export function askAboutRefusals(draft: Draft): undefined {
   const { mapping } = draft;
   const candidates = refusalMarks(draft, [...draft.spare(), ...mapping.columns.output]);
   if (candidates.length === 0) return;
-  const names = quotedNames(candidates.map(({ column }) => column.path));
   mapping.deferredQuestions.push({
-    message: `${names} may mark the updates that were refused, because reads hardly return those with some of its values`,
+    message: refusalHint(candidates),
     line: draft.line(),
     answers: [
       ...candidates.map(({ column, codes }) => ({
@@ -34,6 +35,13 @@ export function askAboutRefusals(draft: Draft): undefined {
       { options: { fields: { unacknowledged: '' } }, isLiteral: true },
     ],
   });
+}
+
+export function refusalHint(marks: readonly { column: Column }[]): string {
+  return (
+    `${quotedNames(marks.map(({ column }) => column.path))} may mark the updates that were refused, because ` +
+    'reads hardly return those with some of its values; --fields unacknowledged=NAME:VALUE lets them have no effect'
+  );
 }
 
 export function refusalMarks(
@@ -46,9 +54,23 @@ export function refusalMarks(
   const calls = [...draft.consecutiveCalls, ...draft.calls.filter(({ request }) => !requests.has(request))];
   const rows = byStart(rowsOf(draft, calls)).filter(({ response }) => response);
   const seen = seenUpdates(draft, rows);
+  const clients = draft.mapping.has('process') ? byClient(rows) : [];
   return columns
-    .map((column) => ({ column, codes: refusalCodes(draft, rows, seen, column) }))
-    .filter(({ codes }) => codes.length > 0);
+    .map((column) => {
+      const codeIn = ({ response }: Row) => codeOf(column.in(response!));
+      const codes = refusalCodes(draft, rows, seen, codeIn, clients);
+      // Each accepted update may have a value of its own, where a refused one has none, 0 or -1.
+      const absenceIn = (row: Row) => (Number(codeIn(row)) <= 0 ? codeIn(row) : ANY_VALUE);
+      // A counter is 0 only at its start.
+      const isCounter = rows.every(
+        (row, i) =>
+          absenceIn(row) === ANY_VALUE || (codeIn(row) === '0' && codeIn(rows[i - 1] ?? row) === '0'),
+      );
+      if (codes.length > 0 || isCounter) return { column, codes };
+      const mayBeHost = clients.every((own) => groupedBy(own, codeIn).size === 1);
+      return { column, codes: refusalCodes(draft, rows, seen, absenceIn, mayBeHost ? clients : []) };
+    })
+    .filter(({ codes }) => codes.length > 0 && !codes.includes(ANY_VALUE));
 }
 
 /** The updates whose value a read of their key returns, before the same value is written again. */
@@ -74,8 +96,13 @@ function seenUpdates(draft: Draft, rows: readonly Row[]): Set<Row> {
 }
 
 /** The codes whose updates reads return less than half as often as those with the usual code. */
-function refusalCodes(draft: Draft, rows: readonly Row[], seen: ReadonlySet<Row>, column: Column): string[] {
-  const codeIn = ({ response }: Row) => codeOf(column.in(response!));
+function refusalCodes(
+  draft: Draft,
+  rows: readonly Row[],
+  seen: ReadonlySet<Row>,
+  codeIn: (row: Row) => string,
+  clients: readonly Row[][],
+): string[] {
   const updates = rows.filter((row) => !observes(row));
   const groups = [...groupedBy(updates, codeIn).values()];
   const seenCount = (group: readonly Row[]) => group.filter((row) => seen.has(row)).length;
@@ -95,5 +122,5 @@ function refusalCodes(draft: Draft, rows: readonly Row[], seen: ReadonlySet<Row>
   const marksWhole = (parts: readonly Row[][]) =>
     parts.every((part) => !part.some(isMarked) || (part.length > 1 && part.every(isMarked)));
   const functions = [...groupedBy(updates, ({ kind }) => kind).values()];
-  return (draft.mapping.has('process') && marksWhole(byClient(rows))) || marksWhole(functions) ? [] : codes;
+  return (clients.length > 0 && marksWhole(clients)) || marksWhole(functions) ? [] : codes;
 }
