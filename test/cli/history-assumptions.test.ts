@@ -96,6 +96,20 @@ describe('times', () => {
     expect(await verdict(history('0,write,1', '0,write,2', '0,read,1', '1,read,2'))).toBe(false);
   });
 
+  it('get advice that names the likely duration, with all that it needs', async () => {
+    const history = (header: string, times: number[]) =>
+      csv(
+        header,
+        ...['1,write,1', '2,write,2', '9,read,1'].map((row, i) => `${row},${1.8e9 + times[i]!},2.${i + 1}`),
+      );
+    const advice = async (text: string) => (await check(text)).notes.join();
+    expect(await advice(history('n,op,value,ts,z', [0, 5, 6]))).toMatch(/duration=z.*process=NAME/);
+    expect(await advice(history('client,op,value,y,z', [0, 5, 6]))).toContain('time=y,duration=z');
+    expect(await advice(history('client,op,value,ts,z_ms', [0, 0, 0]))).toContain('z_ms --sequential no');
+    const { reasons } = await check(history('client,op,value,ts,z', [0, 5, 7]), '--fields duration=z');
+    expect(reasons[0]).toContain('duration=z:ms');
+  });
+
   it('may have durations with units in their cells', async () => {
     const history = (took: string) =>
       csv(
@@ -272,6 +286,20 @@ describe('a transaction id', () => {
     );
   });
 
+  it('is not split between the threads of a pool', async () => {
+    const pooled = (...rows: string[]) =>
+      timed(
+        'thread,unit',
+        ['5,put,p,1', ...rows].map((row, i) => `${'aabcdab'[i]},${row}`),
+      );
+    const text = pooled(...lostUpdate(7, 6));
+    await expectChoice(text, 'transaction=unit,process=', false);
+    await expectChoice(pooled(...lostUpdate(7, 6), '6,commit,,', '7,commit,,'), 'unit,process=', false);
+    expect(await verdict(text, '--fields transaction=unit')).toBe('unknown');
+    const { notes } = await check(text, '--fields transaction=unit,process=thread');
+    expect(notes.join()).toContain('several clients share an id');
+  });
+
   it.each([
     ['single writes', (i: number) => 100 + i, 1100, 0],
     ['one transaction', () => 100, 1100, 1100],
@@ -340,6 +368,22 @@ describe('a column that marks refused writes', () => {
     ['has a new value in each row', [11, 12, 13, 14, 15, 16, 17, 18]],
   ])('is no excuse if it %s', async (_, marks) => {
     expect(await verdict(history(marks))).toBe(false);
+  });
+
+  it.each([null, 0, -1])('may have %j where each accepted write has a value of its own', async (none) => {
+    const rounds = Array.from({ length: 12 }, (_, i) => [
+      { op: 'put', value: `a${i}`, z: 70 + i },
+      { op: 'put', value: `b${i}`, z: none, client: 2 },
+      { op: 'get', value: `a${i}`, z: 900 + i },
+    ]);
+    await expectChoice(inTurn(...rounds.flat()), `unacknowledged=z:${none ?? ''}`, true);
+  });
+
+  it('is explained if it may also be a TTL', async () => {
+    const calls =
+      history([0, 9, 0, 0, 9, 0, 0, 0]) +
+      jsonLines([{ client: 2, key: 'j', op: 'get', start: 0, end: 1, z: 0 }]);
+    expect((await check(calls)).notes.join()).toMatch(/were refused.*expire/);
   });
 
   it('needs its values in the option', async () => {

@@ -33,6 +33,8 @@ type Bounds = readonly [start: Column, end: Column];
 const SUCCESSIONS_MIN = 12;
 /** The search for a pair of columns is quadratic. */
 const TIME_COLUMNS_MAX = 32;
+/** A message shows the first reading with each verdict, so the most common unit comes first. */
+const LIKELY_UNITS = [...new Set<TimeUnit>(['ms', ...TIME_UNITS])];
 
 /** How often a call follows the previous one of its client, and how often it overlaps that call. */
 export function successions(
@@ -252,7 +254,7 @@ export function bindDuration(draft: Draft): Question | undefined {
   if (first === undefined) return undefined;
   if (readings.length > 1) {
     const subject = `"${excerpt(anchor.path)}" and the duration "${excerpt(first.column.path)}"`;
-    const choice = `pass ${durationAdvice(anchor, readings)}`;
+    const choice = `pass ${durationAdvice(draft, anchor, readings)}`;
     return { message: `${subject} give a call's interval in several ways; ${choice}`, answers: readings };
   }
   columns.duration = [first.column];
@@ -294,7 +296,7 @@ function unprovenDurations(
     message:
       `${names} may hold the duration of a call, or another span, such as a TTL or a lag; ` +
       `if no column says how long a call took, pass ${asFlags(instants)} for calls that never overlapped; ` +
-      `otherwise pass ${durationAdvice(anchor, [...spans, ...others])}`,
+      `otherwise pass ${durationAdvice(draft, anchor, [...spans, ...others])}`,
     answers: [
       ...spans.map(({ options }) => ({ options, isLiteral: spans.length === 1 })),
       { options: instants },
@@ -306,12 +308,13 @@ function unprovenDurations(
 }
 
 /** For each column, all the options that it takes to select one of its readings. */
-function durationAdvice(anchor: Column, readings: readonly DurationReading[]): string {
+function durationAdvice(draft: Draft, anchor: Column, readings: readonly DurationReading[]): string {
+  const order: MappingOptions = areOrderless(draft) ? { sequential: 'no' } : {};
   const choices = [...new Set(readings.map(({ column }) => column))].map((column) => {
     const { side, options } = readings.find((each) => each.column === column)!;
     const duration = column.path + (options.fields?.duration === column.path ? '' : ':UNIT');
     const fields = { [side]: anchor.path, duration };
-    return asFlags({ fields }) + (options.timeUnit === undefined ? '' : ' --time-unit UNIT');
+    return asFlags({ fields, ...order }) + (options.timeUnit === undefined ? '' : ' --time-unit UNIT');
   });
   const remarks = choices.some((each) => each.includes('UNIT'))
     ? [`UNIT is one of ${TIME_UNITS.join(', ')}`]
@@ -348,7 +351,7 @@ function durationReadings(draft: Draft, anchor: Column, column: Column): Duratio
   const given = GIVEN_UNIT.exec(mapping.options.fields?.duration ?? '')?.[1] as TimeUnit | undefined;
   const own = draft.share(column, spanNs) > 0 ? stated : (given ?? stated);
   // Two columns without any sign of a unit count the same ticks.
-  const possible = (unit: TimeUnit | undefined) => (unit || !(known ?? own) ? [unit] : TIME_UNITS);
+  const possible = (unit: TimeUnit | undefined) => (unit || !(known ?? own) ? [unit] : LIKELY_UNITS);
   const tick = (isDate ? 1e9 : 1) * resolution(stamps);
   const named = (['start', 'end'] as const).filter((side) => mapping.has(side));
   const readings: DurationReading[] = [];
@@ -419,19 +422,25 @@ export function orderList(draft: Draft): Question | undefined {
     return max === 0 ? -1 : 1 - Math.min(...lengths) / max;
   };
   const { columns } = draft.profile;
-  const durations = (mapping.has('time') ? durationCandidates(draft) : [])
-    .filter((column) => spread(column) >= 0)
-    .sort((a, b) => spread(b) - spread(a) || columns.indexOf(a) - columns.indexOf(b));
-  const [duration] = durations;
+  const clock = mapping.has('time')
+    ? undefined
+    : draft.spare().find((column) => draft.share(column, isWallTime) === 1);
+  // Ids and sizes have no fractions.
+  const rank = (column: Column) =>
+    spread(column) + Number(!draft.values(column).map(lengthOf).every(Number.isInteger));
+  const [duration] = (mapping.has('time') || clock ? durationCandidates(draft) : [])
+    .filter((column) => column !== clock && spread(column) >= 0)
+    .sort((a, b) => rank(b) - rank(a) || columns.indexOf(a) - columns.indexOf(b));
   const advice =
     duration === undefined
       ? 'if two columns hold those times, pass --fields start=NAME,end=NAME'
       : `if a column such as ${quotedNames([duration.path])} holds how long a call took, ` +
-        `pass ${asFlags({ fields: { duration: duration.path } })}`;
+        `pass ${asFlags({ fields: { ...(clock && { time: clock.path }), duration: duration.path } })}`;
   return {
     message:
       `the records do not say when each call started and ended; ${advice}; ` +
-      '--sequential yes is right only if no two calls overlapped',
+      (mapping.has('process') ? '' : 'if a column names the clients, pass --fields process=NAME; ') +
+      '--sequential yes is right only if no two calls overlapped, and otherwise may make a correct history invalid',
     answers: [
       { options: { sequential: 'yes' } },
       { options: { sequential: 'no' }, isLiteral: true, isRelaxed: true },
