@@ -300,6 +300,11 @@ describe('a transaction id', () => {
     expect(notes.join()).toContain('several clients share an id');
   });
 
+  it('is not a server that clients share by chance', async () => {
+    const rows = ['a,s,put,p,1', 'b,t,get,p,1', 'c,u,get,p,1', 'a,t,put,p,2', 'b,u,put,p,3', 'c,t,get,p,3'];
+    expect(await verdict(timed('client,unit', rows))).toBe(true);
+  });
+
   it.each([
     ['single writes', (i: number) => 100 + i, 1100, 0],
     ['one transaction', () => 100, 1100, 1100],

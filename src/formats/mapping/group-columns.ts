@@ -15,8 +15,10 @@ import { areSequential, byClient, byStart, groupedBy, type Row, rowsOf } from '.
 const STATEMENTS_MAX = 32;
 /** The same, where each group may be all the calls of one client. */
 const CLIENT_STATEMENTS_MEAN_MAX = 4;
-/** Where statements are numbered, this share of the reads is in transactions with other statements. */
-const NUMBERED_READS_SHARE_MIN = 0.75;
+/** Fewer groups that span clients must each read before they write, and must not repeat a call. */
+const POOLED_GROUPS_MIN = 12;
+/** Where statements are numbered or pooled, this share of the reads is in transactions with others. */
+const GROUPED_READS_SHARE_MIN = 0.75;
 const SHARED_IDS_SHARE_MIN = 0.4;
 /** Single operations are visible at once. In transactions, that is a rare defect. */
 const EARLY_READS_MAX = 3;
@@ -160,7 +162,7 @@ function numberedGroups(draft: Draft, rows: readonly Row[], column: Column): Row
   const varied = longer.filter((group) => new Set(group.map(callOf)).size > 1);
   // Single writes may load the data.
   const reads = rows.filter(observes).length;
-  const isCommon = varied.flat().filter(observes).length >= reads * NUMBERED_READS_SHARE_MIN;
+  const isCommon = varied.flat().filter(observes).length >= reads * GROUPED_READS_SHARE_MIN;
   return isCommon && groups.length > byClient(rows).length ? groups : undefined;
 }
 
@@ -236,10 +238,17 @@ function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
     group.some((row) => observes(row) && observes(group.find((each) => keyOf(each) === keyOf(row))!));
   if (mayBeClients && (rows.length > groups.length * CLIENT_STATEMENTS_MEAN_MAX || !short.some(readsOthers)))
     return false;
-  // Clients also share the revision of a write that they read, and a default that all reads have.
+  // The calls of different clients share a server or a size by chance, so such groups need more evidence.
   const isPooled = groups.some((group) => byClient(group).length > 1);
-  if (isPooled && (short.length < 2 || !short.some((group) => readsOthers(group) && group.some(stores))))
-    return false;
+  const isFew = isPooled && short.length < POOLED_GROUPS_MIN;
+  const repeats = (group: readonly Row[]) =>
+    groupedBy(group, (row) => valueId([row.kind, keyOf(row)])).size < group.length;
+  const readsLate = (group: readonly Row[]) =>
+    group.some((row, i) => observes(row) && group.slice(0, i).some(stores));
+  const hasReads =
+    short.flat().filter(observes).length >= rows.filter(observes).length * GROUPED_READS_SHARE_MIN;
+  if (isPooled && (short.length < 2 || !hasReads || !short.some(readsOthers))) return false;
+  if (isFew && (short.some(repeats) || short.some(readsLate) || !short.flat().some(stores))) return false;
   const versionOf = ({ request }: Row, value: unknown) => valueId([mapping.get('key', request), value]);
   const writes = groups.flatMap((group) => group.filter(stores).map((row) => ({ row, group })));
   const writers = groupedBy(writes, ({ row }) => versionOf(row, mapping.get('value', row.request)));
@@ -251,7 +260,10 @@ function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
       started.every(({ group }) => read.end < group.at(-1)!.start && !group.includes(read))
     );
   };
-  return rows.filter((row) => observes(row) && isEarly(row)).length <= (mayBeClients ? 0 : EARLY_READS_MAX);
+  return (
+    rows.filter((row) => observes(row) && isEarly(row)).length <=
+    (mayBeClients || isFew ? 0 : EARLY_READS_MAX)
+  );
 }
 
 /**
