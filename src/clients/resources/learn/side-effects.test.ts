@@ -71,13 +71,20 @@ it('ignores the records that an earlier run has left', async () => {
   expect((await checkWith({ label: 'kqzvb17' }, { isMain: false })).problem).toBeUndefined();
 });
 
-it('warns of a counter that stays higher', async () => {
-  const { problem, notes } = await checkWith({ total: 3 }, { total: 9 });
-  expect([problem, notes]).toEqual([
-    undefined,
-    expect.arrayContaining([expect.stringContaining('in total')]),
-  ]);
-});
+it.each([
+  ['total', 3, 9],
+  ['validFrom', '2030-01-01', '2031-01-01'],
+  ['hook', '/call?account=ann', '/call?account=bob'],
+])(
+  'names the record whose %s stays changed, although the server may derive it',
+  async (field, before, after) => {
+    const { problem, notes } = await checkWith({ [field]: before }, { [field]: after });
+    expect([problem, notes]).toEqual([
+      undefined,
+      expect.arrayContaining([expect.stringContaining(`(1) have changed in ${field}`)]),
+    ]);
+  },
+);
 
 it("lets a run change the activity in the record of the client's own user, and in no other", async () => {
   const users = ['ann', 'bob'].map((name, id) => ({ id, name, postedAt: null }));

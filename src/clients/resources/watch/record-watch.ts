@@ -23,6 +23,7 @@ export interface CompareOptions {
 /** Long enough for a clock that counts seconds to move, and for a replica to catch up. */
 const CONFIRMATION_MS = 1100;
 const SHOWN_FIELDS_MAX = 20;
+const NOTED_MAX = 5;
 
 export class RecordWatch {
   readonly #watched: WatchedResource[] = [];
@@ -91,7 +92,7 @@ export class RecordWatch {
     return differences.flatMap(({ original, changes }) => {
       if (changes === undefined) return [{ original }];
       const isHarm = (change: FieldChange): boolean => {
-        if (isAccepted(access, watched, change)) return false;
+        if (change.kind === 'drift' || isAccepted(access, watched, change)) return false;
         if (isActivity(watched, change) && this.#isLoggedIn(watched, original)) return false;
         if (change.kind === 'growth') return !this.#counters.has(key(change.field));
         return change.kind === 'edit' || isCleanedUp;
@@ -157,12 +158,23 @@ function isActivity({ rules }: WatchedResource, { field, after, kind }: FieldCha
 
 function notesOn(access: Access, watched: WatchedResource, { differences, unseen }: Differences): string[] {
   const { resource } = watched.source;
-  const changes = differences.flatMap((each) => each.changes ?? []);
-  const moved = changes.filter((each) => !isAccepted(access, watched, each)).map(({ field }) => field);
-  const fields = [...new Set(moved)].join(', ');
+  const moved = differences.flatMap(({ original, changes = [] }) =>
+    changes
+      .filter((each) => !isAccepted(access, watched, each))
+      .map(({ field }) => ({ id: original.id, field })),
+  );
+  const shown = (texts: readonly string[]): string => {
+    const distinct = [...new Set(texts)];
+    const first = distinct.slice(0, NOTED_MAX).map((text) => access.resources.session.shown(text));
+    return [...first, ...(distinct.length > NOTED_MAX ? ['…'] : [])].join(', ');
+  };
+  const ids = watched.idPath === undefined ? '' : ` (${shown(moved.map(({ id }) => id))})`;
+  const derived =
+    `${resource}: existing records${ids} have changed in ${shown(moved.map(({ field }) => field))}; ` +
+    'that looks like a value which the server derives; if it is one, list it under "mayChange"';
   return [
     ...(unseen > 0 ? [`${resource}: ${unseen} of the existing records could not be read again`] : []),
-    ...(fields ? [`${resource}: existing records have changed in ${fields}, which seems to be derived`] : []),
+    ...(moved.length > 0 ? [derived] : []),
   ];
 }
 

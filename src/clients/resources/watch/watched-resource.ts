@@ -137,7 +137,7 @@ export class WatchedResource {
     );
     const all = [...between(original.row, row), ...between(original.detail, detail), ...across];
     const changes = [...new Map(all.map((each) => [each.field, each])).values()].filter(
-      ({ field, kind }) => kind !== 'drift' && !this.#restless.has(field),
+      ({ field }) => !this.#restless.has(field),
     );
     // A record of the test has taken the id, so the user needs all earlier values.
     const isReplaced =
