@@ -11,7 +11,7 @@ import {
 import type { ServerNode } from '../target/server-target.ts';
 import { withProvenOutcome } from './http/indefinite-statuses.ts';
 import { type Attempt, Link } from './link.ts';
-import { PATIENCE_MS } from './rate-limit.ts';
+import { LIMIT_WAIT_MS } from './rate-limit.ts';
 import type { WatchRequest } from './resources/watch/comparison.ts';
 import type { Session } from './session.ts';
 
@@ -31,7 +31,7 @@ export class SessionClient implements AsyncClient {
     const session = this.#session;
     if ([CHECK_CLIENT, FIND_DOCUMENT, FIND_DATA, WATCH_RECORDS].includes(op.f)) {
       const { isSimulated } = (op.value ?? {}) as { readonly isSimulated?: boolean };
-      this.#link.patienceMs = isSimulated ? PATIENCE_MS.simulated : PATIENCE_MS.real;
+      this.#link.limitWaitMs = isSimulated ? LIMIT_WAIT_MS.simulated : LIMIT_WAIT_MS.real;
     }
     if (op.f === CHECK_CLIENT)
       session.beforeCall = (op.value as Pick<Session, 'beforeCall'> | undefined)?.beforeCall;
@@ -101,7 +101,7 @@ export class SessionClient implements AsyncClient {
   async #withAllLinks(check: (links: readonly Link[]) => Promise<unknown>): Promise<Completion> {
     const nodes = this.#session.nodes.filter(({ id }) => id !== this.#link.node.id);
     const others = nodes.map((node) => new Link(this.#session, node));
-    for (const link of others) link.patienceMs = this.#link.patienceMs;
+    for (const link of others) link.limitWaitMs = this.#link.limitWaitMs;
     try {
       return { type: 'ok', value: await check([this.#link, ...others]) };
     } finally {

@@ -74,7 +74,7 @@ export class Link {
   /** The section of the latest call. */
   section: Section | undefined;
   /** How long a request may wait for the end of a rate limit, and be repeated. The load never waits. */
-  patienceMs = 0;
+  limitWaitMs = 0;
   readonly #session: LinkSession;
   readonly #connections = new Map<Section, Connection>();
 
@@ -125,7 +125,7 @@ export class Link {
   ): Promise<Attempt> {
     this.#session.beforeCall?.();
     const limit = this.#session.rateLimit(section, this.node);
-    if (limit.remainingMs > this.patienceMs) {
+    if (limit.remainingMs > this.limitWaitMs) {
       await sleep(limit.holdMs, outer);
       return unsent(PAUSED);
     }
@@ -207,15 +207,15 @@ export class Link {
     };
   }
 
-  /** The response is a 429 only if the limit outlasts `patienceMs`. */
+  /** The response is a 429 only if the limit outlasts `limitWaitMs`. */
   async #sendWithin(
     limit: RateLimit,
     request: Request,
     pause: (pauseMs: number) => Promise<void>,
   ): Promise<Response> {
-    const deadlineMs = nowMs() + this.patienceMs;
+    const deadlineMs = nowMs() + this.limitWaitMs;
     for (;;) {
-      if (this.patienceMs > 0 && limit.remainingMs > 0) await pause(limit.remainingMs);
+      if (this.limitWaitMs > 0 && limit.remainingMs > 0) await pause(limit.remainingMs);
       const response = await request.send();
       if (!limit.observe(response) || nowMs() + limit.remainingMs > deadlineMs) return response;
     }

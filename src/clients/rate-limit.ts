@@ -4,7 +4,7 @@ import { nowMs } from './timers.ts';
 
 export const TOO_MANY_REQUESTS = 429;
 /** How long a check or a set-up waits to send one request. Virtual time costs the user nothing. */
-export const PATIENCE_MS = { real: 120_000, simulated: 3_600_000 } as const;
+export const LIMIT_WAIT_MS = { real: 120_000, simulated: 3_600_000 } as const;
 
 /** The pause if the response names none. */
 const DEFAULT_PAUSE_MS = 1000;

@@ -5,7 +5,7 @@ import { ACCOUNTS, BALANCE } from './contracts.ts';
 import { type Attempt, type Call, Link, notConnected, unsent } from './link.ts';
 import { failureText, isRejected, misfitOf } from './misfit.ts';
 import type { Step } from './protocol.ts';
-import { PATIENCE_MS } from './rate-limit.ts';
+import { LIMIT_WAIT_MS } from './rate-limit.ts';
 import type { Section } from './sections.ts';
 import type { Session } from './session.ts';
 import { placeholdersIn } from './template.ts';
@@ -40,7 +40,7 @@ export class SetUp {
   /** `nodes` are those that clients connect to. The steps go to the first. */
   async run(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
     const link = new Link(this.#session, nodes[0]!);
-    link.patienceMs = PATIENCE_MS.real;
+    link.limitWaitMs = LIMIT_WAIT_MS.real;
     try {
       let first: Failure | undefined;
       for (const [section, calls] of this.#pending) {

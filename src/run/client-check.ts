@@ -107,7 +107,7 @@ export async function resourceFindings(
   const value = await ownClusterReply<Partial<Misfit & ResourceFindings>>(request, parts, CHECK_CLIENT);
   if (value === undefined) return undefined;
   if (value.sideEffect !== undefined) {
-    // The check stops at its first side effect. If that has harmed nobody, the check starts again.
+    // The check stops at its first side effect. If that was harmless, the check starts again.
     const comparison = value.sideEffect as Comparison;
     const known = request.learning?.renewed ?? [];
     const renewed = [...known, ...(await renewalOnOwnCluster(request, parts, comparison)).renewed];

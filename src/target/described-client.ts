@@ -40,7 +40,7 @@ export interface LearningOptions {
   /** Saves the many creates that find the pages of a list. No run may use what such a check has learned. */
   readonly skipsPages?: boolean;
   readonly isSimulated?: boolean;
-  /** The resources and records that each start makes anew, so that a side effect on them harms nobody. */
+  /** The resources and records that each start recreates, so that a side effect on them is harmless. */
   readonly renewed?: readonly string[];
 }
 

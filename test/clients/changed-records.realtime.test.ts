@@ -77,8 +77,8 @@ it('stops before the load if the check removes a record', async () => {
   expect(exitCode).toBe(254);
 });
 
-it('is valid if each start makes the record anew', async () => {
+it('is valid if each start recreates the record', async () => {
   const { exitCode, stdout } = await userWith('{data}/db.json', '1').run(`test ${OPTIONS} --no-report`);
-  expect(stdout).toMatch(/VALID.*each\s+start\s+makes\s+anew/s);
+  expect(stdout).toMatch(/VALID.*each\s+start\s+recreates/s);
   expect(exitCode).toBe(0);
 });

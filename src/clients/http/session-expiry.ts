@@ -11,7 +11,7 @@ import type { Attempt } from '../link.ts';
 import type { Section } from '../sections.ts';
 import { REPEAT_STATUSES } from './indefinite-statuses.ts';
 
-/** These statuses are about the data, the load or a proxy's patience. */
+/** These statuses are about the data, the load or a proxy's timeout. */
 const OTHER_CAUSES: readonly unknown[] = [...REPEAT_STATUSES, 408, 425, 499];
 /** A driver with `login` has already logged in again after these statuses. */
 const LOGIN_STATUSES: readonly unknown[] = [401, 403];

@@ -169,7 +169,7 @@ function idSources(lab: Lab, [first, second]: Pair, mayBeShared = false): IdSour
   return [...byValues.values()].slice(0, SOURCES_MAX);
 }
 
-/** Whether the server has given each record an id of its own, as far as that can be told without a read. */
+/** Whether the server has given each record an id of its own, as far as that shows without a read. */
 export function hasDistinctIds(lab: Lab, pair: Pair): boolean {
   const isId = ({ place, path }: IdSource): boolean =>
     place !== 'sent' && (path.length === 0 || idRank(String(path.at(-1))) <= 2);

@@ -1,5 +1,5 @@
 /**
- * The anomalies that the experiments on one resource have met. The check goes on learning, but a run may not
+ * The anomalies that the experiments on one resource have met. The check keeps learning, but a run may not
  * meet the same anomaly again, so each one keeps the run from being valid.
  */
 import type { CheckAnomaly, WeakerPromise } from '../../../core/resources.ts';

@@ -72,7 +72,7 @@ export class SideEffects {
     const comparison = await this.#watch.compare(this.#access, options);
     const harmed = isSimulated ? [] : withoutRenewed(comparison.harmed, this.#renewed);
     const changes = changesText(comparison.harmed.map(({ record }) => record));
-    const harmless = `the check has changed data that each start makes anew: ${changes}`;
+    const harmless = `the check has changed data that each start recreates: ${changes}`;
     this.notes = [...(isSimulated ? [] : comparison.notes), ...(changes === '' ? [] : [harmless])];
     if (harmed.length === 0) return;
     const headline = `existing records have changed after ${writes}, so the check stopped:`;

@@ -46,7 +46,7 @@ export interface Comparison {
 
 /** What a new cluster shows of the harm. */
 export interface Renewal {
-  /** The resources that each cluster starts anew, and the `content` of each record that is back. */
+  /** The resources that each cluster recreates, and the `content` of each record that is back. */
   readonly renewed: readonly string[];
   /** The resources that still have the records of the test. */
   readonly lasting: readonly string[];

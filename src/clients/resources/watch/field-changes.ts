@@ -1,5 +1,5 @@
 /**
- * Compares two states of one of the user's records. Many fields move although nobody has lost anything:
+ * Compares two states of one of the user's records. Many fields move although the user has lost nothing:
  *
  *   seenAt: 10:00 → 10:05, age: '1 minute ago' → '2 minutes ago', link: '/a?sig=x' → '/a?sig=y'   drift
  *   posts: 3 → 5, position: 1 → 3                                                                growth
