@@ -25,7 +25,7 @@ function durationMs(given: ClientDescription['wait'], defaultS: number): number 
 }
 
 /** How long the final read waits for the next missing effect. */
-function limitWaitMsOf({ wait, settle }: ClientDescription): number {
+function patienceMsOf({ wait, settle }: ClientDescription): number {
   return durationMs(wait, DEFAULTS_S.effects) + durationMs(settle, DEFAULTS_S.settle);
 }
 
@@ -40,7 +40,7 @@ export function waitsMsOf(
   const dequeueMs = durationMs(description.wait, DEFAULTS_S.dequeue) + DEQUEUE_POLL_MS + BUSY_PAUSE_MS;
   return {
     ...polling,
-    effects: limitWaitMsOf(description) + BACKLOG_MS_MAX + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
+    effects: patienceMsOf(description) + BACKLOG_MS_MAX + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
     dequeue: dequeueMs + (polling.dequeue ?? 0),
   };
 }
@@ -75,11 +75,8 @@ export class Pipeline {
 
   async #effects(link: Link, op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
     const settleMs = durationMs(this.#description.settle, DEFAULTS_S.settle);
-    const limitWaitMs = Math.min(
-      limitWaitMsOf(this.#description),
-      Math.max(settleMs, this.#effectsWaitMsMax),
-    );
-    const endMs = nowMs() + limitWaitMs + BACKLOG_MS_MAX;
+    const patienceMs = Math.min(patienceMsOf(this.#description), Math.max(settleMs, this.#effectsWaitMsMax));
+    const endMs = nowMs() + patienceMs + BACKLOG_MS_MAX;
     let fewest = { missing: Infinity, sinceMs: nowMs() };
     const timeoutMs = Math.max(this.#opTimeoutMs, READ_TIMEOUT_MS);
     let last = { count: -1, sinceMs: 0 };
@@ -100,7 +97,7 @@ export class Pipeline {
       // A pipeline that has done nothing since an earlier read gave up has already had the whole `wait`.
       const waitMsMax = count === this.#stalledCount ? 1000 * DEFAULTS_S.effects + settleMs : Infinity;
       // A pipeline that is slow but working has lost nothing, so each arrival starts the wait again.
-      const hasStalled = nowMs() >= fewest.sinceMs + Math.min(limitWaitMs, waitMsMax);
+      const hasStalled = nowMs() >= fewest.sinceMs + Math.min(patienceMs, waitMsMax);
       if (hasStalled && isSettled && missing > 0) this.#stalledCount = count;
       if (hasStalled && (isSettled || isComplete)) return attempt;
       if (hasStalled || nowMs() >= endMs) return { ...attempt, completion: STILL_GROWING };

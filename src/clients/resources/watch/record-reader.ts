@@ -1,4 +1,4 @@
-/** Reads the records of one resource, whichever client has created them. The cost of each reading is bounded. */
+/** Reads the records of one resource, also those of the user. The cost of each reading is bounded. */
 import type { Link } from '../../link.ts';
 import type { Step } from '../../protocol.ts';
 import { resultOf, Unexpected } from '../../result.ts';
