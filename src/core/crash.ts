@@ -43,7 +43,7 @@ export class CrashError extends Error {
   }
 }
 
-export const CRASH_CHARS_MAX = 600;
+const CRASH_CHARS_MAX = 600;
 
 /** The crash of an `Env` program that has thrown this value. */
 export function handlerCrash(thrown: unknown): Crash {

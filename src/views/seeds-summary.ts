@@ -7,7 +7,6 @@ import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   accompaniesFailure,
-  isLivenessOnly,
   type Warned,
   type Warning,
   warning,
@@ -22,8 +21,6 @@ import type { SeedResult } from './seed.ts';
 
 export interface SeedsSummary extends RecoveryNotes {
   readonly valid: Verdict;
-  /** The verdict is valid, but no seed has checked any data. */
-  readonly isLivenessOnly: boolean;
   readonly warnings: readonly string[];
   readonly warningDetails: readonly Warning[];
 }
@@ -64,7 +61,6 @@ export function summarizeSeeds(set: SeedSet): SeedsSummary {
   const ofDowntime = downtime === undefined || drawsFaults ? [] : downtimeWarnings(downtime, seeds);
   return {
     valid,
-    isLivenessOnly: valid === true && seeds.length > 0 && seeds.every(isLivenessOnly),
     ...notes,
     ...warningFields(
       [...recoveryWarnings(notes), ...ofSet, ...mergedWarnings(ofSeeds), ...ofDowntime].filter(applies),

@@ -35,7 +35,7 @@ export interface Differences {
   readonly rows: readonly unknown[];
 }
 
-export const WATCHED_MAX = 1000;
+const WATCHED_MAX = 1000;
 /** The number of records that are also compared in the fields that only a read shows. */
 const DETAILS_MAX = 20;
 /** The number of records that one comparison reads because the list lacks them. */
