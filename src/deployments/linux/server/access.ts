@@ -10,6 +10,7 @@ import { assert, BadInputError, FaultlineError, messageOf } from '../../../core/
 import { clientErrorLine } from '../../../core/harness-lines.ts';
 import { withInstallAdvice } from '../../../core/install-advice.ts';
 import type { NodeId } from '../../../core/node.ts';
+import type { NodeExec } from '../../../core/node-exec.ts';
 import { declaredTests } from '../../../target/declared-tests.ts';
 import {
   type ClientSession,
@@ -53,6 +54,8 @@ export interface ServerAccessOptions extends SessionOptions {
   readonly executeTests?: Execute | undefined;
   /** The `tests` of a Compose project, which run in one of its containers. */
   readonly tests?: ExistingTests | undefined;
+  /** Set if the deployment can run commands on the nodes. */
+  readonly exec?: NodeExec | undefined;
   /** The number of concurrent clients. */
   readonly concurrency: number;
   /** The limit on `setUp`, and on the start of the client programs. */

@@ -1,0 +1,77 @@
+/**
+ * How a replicated system finds its leader, changes its members and is maintained. The declaration is plain
+ * data with the same fields in every kind of target. See docs/reference/clusters.md.
+ */
+import type { ResponseCondition, TlsDescription } from './client-description.ts';
+import type { NodeList, Words } from './target-description.ts';
+
+/** What the response or the output of a step must have. Without any of these, the step must only succeed. */
+export interface StepConditions {
+  /** A text that occurs, and not as part of a longer word or number. */
+  readonly contains?: string;
+  /** A regular expression. Its named groups become placeholders of the later steps. */
+  readonly matches?: string;
+  /** A condition as in a client description. The output of a command counts as a body. */
+  readonly expect?: ResponseCondition;
+}
+
+/** An HTTP request that faultline sends to a node. */
+export interface RequestStep extends StepConditions {
+  /** A method and a path, such as `GET /v1/status/leader`. */
+  readonly request: string;
+  /** Default: the node's first port. */
+  readonly port?: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly json?: unknown;
+  readonly body?: string;
+  /** Default: as the HTTP client of the same port. */
+  readonly tls?: boolean | TlsDescription;
+}
+
+/** A command that runs on a node, with the node's environment and working directory. */
+export interface CommandStep extends StepConditions {
+  readonly run: Words;
+}
+
+/** A node leads from a log line that matches `log` until one that matches `until`, or until it goes down. */
+export interface LeaderLog {
+  readonly log: string;
+  readonly until: string;
+}
+
+/** The placeholders of a step describe the node that it concerns, wherever the step runs. */
+export type ClusterStep = (RequestStep | CommandStep) & {
+  /** Where the step runs. `peer` is another member that is up. Default: `node`, the node that it concerns. */
+  readonly on?: 'node' | 'leader' | 'peer';
+};
+
+/** One step, or several in order. A text is a command. */
+export type ClusterSteps = string | ClusterStep | readonly (string | ClusterStep)[];
+
+export interface ClusterDeclaration {
+  /** The roles, services or nodes that form the cluster. Default: the nodes that clients connect to. */
+  readonly members?: readonly string[];
+  /** Asks each member whether it leads. */
+  readonly leader?: RequestStep | CommandStep | LeaderLog;
+  /** Clients send each operation to a node that claims to lead, instead of their own node. */
+  readonly followLeader?: boolean;
+  /** Initializes the cluster, once, at its first member. The other members then `join`, if that is given. */
+  readonly init?: ClusterSteps;
+  /** Removes a member. Enables the `membership` nemesis. */
+  readonly leave?: ClusterSteps;
+  /** Announces a removed node to the cluster while that node is still down. */
+  readonly beforeJoin?: ClusterSteps;
+  /** Adds a node that has started. Omit it if a node joins by itself. */
+  readonly join?: ClusterSteps;
+  /** The disk with which a removed node may join again. Default: `either`. */
+  readonly rejoinWith?: 'old-disk' | 'empty-disk' | 'either';
+  /** The operator's tasks by name, such as a snapshot. Enables the `maintenance` nemesis. */
+  readonly maintenance?: Readonly<Record<string, ClusterSteps>>;
+}
+
+/** A declaration after loading, with what its steps need to know about the target. */
+export interface LoadedCluster extends ClusterDeclaration {
+  readonly lists?: Readonly<Record<string, NodeList>>;
+  /** The ports of each role. A target without roles has them under the empty name. */
+  readonly ports: Readonly<Record<string, readonly number[]>>;
+}
