@@ -423,6 +423,7 @@ export {
   type MultiRoleTarget,
   type NodeDefinition,
   type NodeLayout,
+  type Rejoin,
   type RestartPolicy,
   type ServerAddress,
   type ServerClient,

@@ -231,6 +231,7 @@ export {
   Reader,
   type ReadyMadeRole,
   type RedisDescription,
+  type Rejoin,
   type Repair,
   type ReportInput,
   type ReportPlugin,

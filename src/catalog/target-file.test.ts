@@ -44,6 +44,44 @@ it('passes variables and arguments as they are typed', async () => {
   });
 });
 
+describe('commands that differ by start', () => {
+  const STARTS = `count: 3
+versions: [1.9, 1.10]
+lists: { peers: { each: '{id}' } }
+starts:
+  boot: { default: '', first: --bootstrap }
+  state: { default: new, rejoin: 'existing:{peers}' }
+${COUNTER.replace('run: server', 'run: server-{version} {boot} {state}')}`;
+  const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, host: id }));
+
+  it.each([
+    [{ id: 'n1' }, ['server-1.10', '--bootstrap', 'new']],
+    [{ id: 'n2', version: '1.9' }, ['server-1.9', 'new']],
+    [{ id: 'n1', rejoin: { absent: ['n3'] } }, ['server-1.10', 'existing:n1,n2']],
+  ])('%j', async (node, run) => {
+    const target = await load(STARTS);
+    expect(target.versions).toEqual(['1.9', '1.10']);
+    expect(target.command({ version: '1.10', nodes, settings: {}, ...node }).run).toEqual(run);
+  });
+
+  it('a list may still have the name "version"', async () => {
+    const text = COUNTER.replace(
+      'run: server',
+      "run: server {version}\nlists: { version: { each: '{id}' } }",
+    );
+    expect((await load(text)).command({ id: 'n1', nodes, settings: {} }).run).toEqual(['server', 'n1,n2,n3']);
+  });
+
+  it.each([
+    ['boot:', 'peers:', /line 5: starts.peers has the name of another placeholder/],
+    [':{peers}', ':{boot}', /line 6: starts.state has an unknown placeholder "boot"/],
+    ['1.9,', '1.10,', /line 2: versions must be a list of different names/],
+    ['versions: [1.9, 1.10]', '', /line 7: run has an unknown placeholder "version"/],
+  ])('rejects %s as %s', async (right, wrong, message) => {
+    await expect(load(STARTS.replace(right, wrong))).rejects.toThrow(message);
+  });
+});
+
 describe('a mistake is reported with its line', () => {
   it.each([
     [COUNTER, '      read: GET /{key}\n', '', /line 5: clients.counter.http lacks the operation "read"/],

@@ -118,7 +118,9 @@ function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): 
     if (role !== undefined && roles?.[role] === undefined)
       yield { path: ['lists', name, 'role'], message: unknownName('role', role, Object.keys(roles ?? {})) };
   }
-  const all = [...known, 'data', ...Object.keys(lists)];
+  const ofNode = [...known, 'data', ...Object.keys(lists), ...(given.versions ? ['version'] : [])];
+  yield* startProblems(given, ofNode);
+  const all = [...ofNode, ...Object.keys(given.starts ?? {})];
   yield* testsProblems(given, [...known, ...Object.keys(lists)]);
   if (roles === undefined) yield* nodeProblems(given as NodeDescription, all, []);
   else yield* directoryProblems(given.workingDirectory, all, []);
@@ -133,6 +135,22 @@ function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): 
   const outline = { ...given, ...(roles && { roles: Object.fromEntries(outlines) }) };
   const problem = clientsProblem(clients, surroundingsOf(outline));
   if (problem !== undefined) yield problem;
+}
+
+function* startProblems(
+  { starts = {}, versions, lists = {} }: TargetDescription,
+  known: readonly string[],
+): Generator<Problem, void> {
+  const problem = (message: string, ...at: Path): Problem => ({ path: at, message });
+  if (versions !== undefined && (versions.length === 0 || new Set(versions).size < versions.length))
+    yield problem('versions must be a list of different names, oldest first', 'versions');
+  if (versions !== undefined && 'version' in lists)
+    yield problem('lists.version hides the placeholder of versions; rename the list', 'lists', 'version');
+  for (const [name, values] of Object.entries(starts)) {
+    if (known.includes(name))
+      yield problem(`starts.${name} has the name of another placeholder; rename it`, 'starts', name);
+    yield* placeholderProblems(values, known, ['starts', name]);
+  }
 }
 
 /** If the target has too many nodes, the problem names the largest `count`. */

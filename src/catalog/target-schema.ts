@@ -7,6 +7,7 @@ import type {
   NodeDescription,
   NodeList,
   SettingDescription,
+  StartValues,
   TargetDescription,
 } from '../target/target-description.ts';
 import { type Fields, oneOf, port, scalar } from './client-schema.ts';
@@ -57,6 +58,12 @@ const LIST = strictFields({
   others: v.optional(flag),
 } satisfies Fields<NodeList>);
 
+const START = strictFields({
+  default: scalar,
+  first: v.optional(scalar),
+  rejoin: v.optional(scalar),
+} satisfies Fields<StartValues>);
+
 const value = v.union([v.string(), v.number()], 'a string or a number');
 const SETTING = strictFields({
   default: value,
@@ -79,6 +86,8 @@ const COMMON = {
     ),
   ),
   lists: v.optional(v.record(v.string(), LIST)),
+  starts: v.optional(v.record(v.string(), START)),
+  versions: v.optional(listOf(value)),
   ...RECOVERY_FIELDS,
   survivesLostDisks: v.optional(flag),
   privateRoot: v.optional(flag),

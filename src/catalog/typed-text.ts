@@ -8,6 +8,7 @@ import type { YamlFile } from './yaml-file.ts';
 /** The paths of such values, with a slash after each key. */
 const TEXT_PATHS: readonly RegExp[] = [
   /^(roles\/[^/]+\/)?(environment|run|prepare|beside)\//,
+  /^(versions|starts)\//,
   /^(headers|http\/(headers|password))\//,
   /^(login|setUp)\/(\d+\/)?(headers|query|form)\//,
   /^clients\/[^/]+\/(command|\w+\/(password|headers))\//,

@@ -33,6 +33,7 @@ export type ReadyMade = Readonly<Record<ReadyMadeName, (options: object) => Serv
 
 export interface Surroundings {
   readonly lists: TargetDescription['lists'];
+  readonly starts?: TargetDescription['starts'];
   portsOf(node: ServerAddress): readonly number[];
   /** How clients secure their connections to the node's first port. */
   tlsAt(node: ServerAddress): boolean | TlsDescription;
@@ -57,7 +58,12 @@ export function roleFrom(description: NodeDescription, surroundings: Surrounding
   const secretFiles = Object.keys(files ?? {}).filter((name) => usesEnvironment(files![name], surroundings));
   const command = (node: ServerNode): ServerCommand => {
     const variables = variablesOf(node, node, surroundings);
-    const line = (words: Words): string[] => wordsOf(words).map((word) => fillText(word, variables));
+    // A flag that only some starts have must not leave an empty argument in the others.
+    const omitted = Object.keys(surroundings.starts ?? {}).filter((name) => variables(name) === '');
+    const line = (words: Words): string[] =>
+      wordsOf(words)
+        .filter((word) => !omitted.some((name) => word === `{${name}}`))
+        .map((word) => fillText(word, variables));
     return {
       run: line(run),
       ...(beside && { beside: beside.map(line) }),
@@ -95,8 +101,9 @@ export function readyMadeFrom(
   return { ...made, command };
 }
 
-function usesEnvironment(data: unknown, { lists }: Surroundings): boolean {
+function usesEnvironment(data: unknown, { lists, starts }: Surroundings): boolean {
   return placeholdersIn(data)
+    .flatMap((each) => [each, ...placeholdersIn(starts?.[each.name])])
     .flatMap((each) => [each, ...placeholdersIn(lists?.[each.name]?.each)])
     .some(({ name }) => name.startsWith('env.'));
 }
@@ -149,10 +156,18 @@ function variablesOf(subject: ServerAddress, node: ServerNode, surroundings: Sur
     if (list !== undefined)
       return nodes
         .filter(({ id, role }) => (list.role ?? role) === role && !(list.others && id === node.id))
+        .filter(({ id }) => !node.rejoin?.absent.includes(id))
         .map((each) => fillText(list.each, variablesOf(each, node, surroundings)))
         .join(list.join ?? ',');
     // A list may have this name, which released versions did not reserve.
     if (name === 'data') return node.dataDirectory;
+    const start = surroundings.starts?.[name];
+    if (start !== undefined) {
+      // A first node that rejoins must not bootstrap a second cluster.
+      const special = node.rejoin ? start.rejoin : partOf(node, 'index') === 1 ? start.first : undefined;
+      return fillText(special ?? start.default, variablesOf(node, node, surroundings));
+    }
+    if (name === 'version') return node.version;
     const [owner, part = ''] = name.split('.');
     const other = nodes.find(({ id, role }) => id === owner || role === owner);
     return globalValue(name, settings) ?? partOf(other, part);

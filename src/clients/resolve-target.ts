@@ -63,6 +63,8 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     clientRole,
     install,
     lists,
+    starts,
+    versions,
     settings = {},
     clients,
     ...rest
@@ -71,6 +73,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
   const common = {
     ...{ name, summary, clients },
     ...(install && { install }),
+    ...(versions && { versions }),
     ...(survivesLostDisks && { survivesLostDisks }),
     ...recoveryDeclaration(description),
     ...(privateRoot && { privateRoot }),
@@ -88,7 +91,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     }
     return false;
   };
-  const surroundings: Surroundings = { lists, tlsAt, portsOf: (address) => portsIn(target)(address) };
+  const surroundings: Surroundings = { lists, starts, tlsAt, portsOf: (address) => portsIn(target)(address) };
   const uniform = (): ServerTarget<ClientDescription> => {
     const { count = 1, ports = [], ...definition } = roleFrom(node as NodeDescription, surroundings);
     return { ...common, ...definition, nodeCount: count, ports };

@@ -42,6 +42,14 @@ export interface ServerNode extends ServerAddress {
   readonly dataDirectory?: string;
   /** Which of the target's `versions` it runs, if the target declares any. */
   readonly version?: string;
+  /** Set from the time at which the `membership` nemesis adds the node back to its cluster. */
+  readonly rejoin?: Rejoin | undefined;
+}
+
+/** The cluster that a removed node returns to. */
+export interface Rejoin {
+  /** The other nodes that were no members at that time. */
+  readonly absent: readonly NodeId[];
 }
 
 /**

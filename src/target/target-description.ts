@@ -48,6 +48,15 @@ export interface NodeList {
   readonly others?: boolean;
 }
 
+/** A placeholder whose text depends on how a node starts. */
+export interface StartValues {
+  readonly default: string;
+  /** For the first node of its role, until that has been removed from the cluster. */
+  readonly first?: string;
+  /** For a node that has been removed from the cluster. */
+  readonly rejoin?: string;
+}
+
 export interface SettingDescription {
   readonly default: string | number;
   readonly doc?: string;
@@ -64,6 +73,9 @@ export interface TargetDescription
   readonly clientRole?: string;
   readonly install?: Installation;
   readonly lists?: Readonly<Record<string, NodeList>>;
+  readonly starts?: Readonly<Record<string, StartValues>>;
+  /** The values of `{version}`, oldest first. */
+  readonly versions?: readonly string[];
   readonly settings?: Readonly<Record<string, string | number | SettingDescription>>;
   readonly survivesLostDisks?: boolean;
   readonly privateRoot?: boolean;

@@ -1,4 +1,4 @@
-/** Which version each node runs, or will run at its next start. */
+/** What selects the command of each node at its next start: its version, and whether it rejoins. */
 import { resolve } from 'node:path';
 import type { NodeView } from '../../core/context.ts';
 import { BadInputError } from '../../core/errors.ts';
@@ -7,6 +7,7 @@ import { isProject, isServer, type LoadedTarget } from '../../target/kinds.ts';
 import {
   addressAt,
   layoutOf,
+  type Rejoin,
   type ServerCommand,
   type ServerNode,
   type ServerTarget,
@@ -19,6 +20,7 @@ export class NodeVersions {
   readonly isUpgrading: boolean;
   /** The nodes that differ between versions. The others stay at the first. */
   readonly #indices = new Map<NodeId, number>();
+  readonly #rejoins = new Map<NodeId, Rejoin>();
 
   /** A run with upgrades starts at the oldest version; any other tests the newest. Throws `BadInputError`. */
   static of(spec: Pick<ClusterSpec, 'target' | 'needs' | 'nodes' | 'settings'>): NodeVersions {
@@ -52,8 +54,13 @@ export class NodeVersions {
     return this.names[this.indexOf(node)];
   }
 
-  /** Gives the node a `version` that is always up to date. */
+  onRejoin(node: NodeId, rejoin: Rejoin): void {
+    this.#rejoins.set(node, rejoin);
+  }
+
+  /** Gives the node a `version` and a `rejoin` that are always up to date. */
   attachTo(node: ServerNode): ServerNode {
+    Object.defineProperty(node, 'rejoin', { enumerable: true, get: () => this.#rejoins.get(node.id) });
     if (this.names.length === 0) return node;
     return Object.defineProperty(node, 'version', { enumerable: true, get: () => this.nameOf(node.id) });
   }

@@ -5,6 +5,7 @@ import type * as Resolver from '../../clients/resolve-target.ts';
 import { READY_MADE } from '../../roles/index.ts';
 import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import {
+  type ServerCommand,
   type ServerNode,
   type ServerTarget,
   serverTarget,
@@ -69,12 +70,18 @@ export class ServerNodes implements NodeSet {
 
   create(target: ServerTarget, node: ServerNode, events: SimNodeEvents): SimNode {
     const { versions, spec } = this.#parts;
-    const commands = versions
-      .commandsOf(target, { ...node, dataDirectory: dataDirectory(node.id) })
-      .map((each) =>
-        spec.nativeNodes?.includes(node.id) ? nativeCommand(each, this.#host.projects[0]!) : each,
-      );
-    return new SimServer(this.#host, node.id, () => commands[versions.indexOf(node.id)]!, events);
+    const commandsNow = (): readonly ServerCommand[] =>
+      versions
+        .commandsOf(target, { ...node, dataDirectory: dataDirectory(node.id) })
+        .map((each) =>
+          spec.nativeNodes?.includes(node.id) ? nativeCommand(each, this.#host.projects[0]!) : each,
+        );
+    let [rejoin, commands] = [node.rejoin, commandsNow()];
+    const commandOf = (): ServerCommand => {
+      if (rejoin !== node.rejoin) [rejoin, commands] = [node.rejoin, commandsNow()];
+      return commands[versions.indexOf(node.id)]!;
+    };
+    return new SimServer(this.#host, node.id, commandOf, events);
   }
 
   lifeCycleOf(target: ServerTarget, node: ServerNode): LifeCycle {
