@@ -105,12 +105,15 @@ const TLS = strictFields({
   cert: optionalText,
   key: optionalText,
 } satisfies Fields<TlsDescription>);
+export const TLS_OPTION = v.optional(
+  oneOf({ boolean: flag, object: TLS }, 'true, or { ca, serverName, cert, key }'),
+);
 const HTTP_OPTIONS = {
   headers: fields,
   login: HTTP_STEPS,
   loggedOut: condition,
   cookies: v.optional(flag),
-  tls: v.optional(oneOf({ boolean: flag, object: TLS }, 'true, or { ca, serverName, cert, key }')),
+  tls: TLS_OPTION,
 };
 const SQL_STEPS = stepsOf({ sql: text }, 'a statement');
 const COMMAND = v.union(

@@ -58,7 +58,7 @@ function portsOf(model: ComposeModel, service: string): number[] {
 }
 
 /** Compose prints a dollar sign as two, so that its output can be read again. */
-function unescaped(data: unknown): unknown {
+export function unescaped(data: unknown): unknown {
   if (typeof data === 'string') return data.replaceAll('$$', '$');
   if (Array.isArray(data)) return data.map(unescaped);
   if (!isObject(data)) return data;

@@ -16,15 +16,17 @@ import { nextVersionOf, type UpgradeSource } from '../deployments/compose/faults
 import { LIST_SEPARATOR } from '../deployments/compose/isolation/sharing.ts';
 import { type ComposeModel, replicasOf, unescaped, unsupported } from '../deployments/compose/model.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
+import { type ClusterDeclaration, clusterOf, splitDeclaration } from '../target/cluster-declaration.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
 import type { LoadedComposeTarget } from '../target/server-target.ts';
 import { withProgramsIn } from './client-programs.ts';
-import { composeClients } from './compose-clients.ts';
+import { CLUSTER_FIELDS, clusterProblem, words } from './cluster-fields.ts';
+import { composeClients, unescaped as withDollarSigns } from './compose-clients.ts';
 import { EGRESS, projectSettings } from './project-settings.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { SHORT_FORM_FIELDS, withLongForm } from './short-form.ts';
-import { CLIENTS, words } from './target-schema.ts';
+import { CLIENTS } from './target-schema.ts';
 import { UNFINISHED } from './unfinished.ts';
 
 const EXTENSION = 'x-faultline';
@@ -44,6 +46,7 @@ export const OPTIONS = strictFields({
   startTimeoutS: v.optional(duration('at least 1 s')),
   waitForSetup: v.optional(flag),
   ...RECOVERY_FIELDS,
+  ...CLUSTER_FIELDS,
   survivesLostDisks: v.optional(flag),
   egress: v.optional(v.picklist(EGRESS)),
   share: v.optional(listOf(text)),
@@ -56,6 +59,7 @@ const { name, summary, clients, workloads, setUp, role, errors, settings, readyT
 const TARGET = strictFields({
   ...{ name, summary, clients, workloads, setUp, role, errors, settings, readyTimeoutS },
   compose: v.union([text, v.pipe(listOf(text), v.minLength(1))], 'a path or a list of paths'),
+  cluster: COMMON_FIELDS.cluster,
   readClock: COMMON_FIELDS.readClock,
   ...RECOVERY_FIELDS,
   survivesLostDisks: COMMON_FIELDS.survivesLostDisks,
@@ -101,6 +105,14 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
     written: options,
     module: { file, clients: given.clients },
   });
+  const declared =
+    clusterOf(given) ?? splitDeclaration(withDollarSigns(options) as ClusterDeclaration).cluster;
+  const cluster = declared && { cluster: { ...declared, ports } };
+  const outline = { layout, ports, settings: Object.keys(given.settings ?? {}) };
+  const problem = clusterProblem({ ...clientRole, ...cluster }, outline, [
+    clusterOf(given) ? 'cluster' : EXTENSION,
+  ]);
+  if (problem !== undefined) throw unsupported(problem.message);
   const upgrade = resolved(ownUpgrade, path.dirname(file)) ?? resolved(options.upgrade, directory);
   const next = upgrade === undefined ? undefined : await nextVersionOf(upgrade, { program, source, model });
   const upgradedNodes = layout.flatMap(({ id, role }) => (next?.services.includes(role) ? id : []));
@@ -126,6 +138,7 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
     ...recoveryDeclaration(options as RecoveryDeclaration),
     ...shared,
     ...clientRole,
+    ...cluster,
     nodeCount: layout.length,
     ports: [],
     command: onlyOnCompose,

@@ -11,6 +11,7 @@ import {
   findProblem,
   flag,
   listOf,
+  type Path,
   type Problem,
   strictFields,
   text,
@@ -18,9 +19,11 @@ import {
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Application, ServiceEntry } from '../deployments/kubernetes/manifests/application.ts';
 import { type IsolatedApplication, isolate } from '../deployments/kubernetes/manifests/isolation.ts';
+import { type ClusterDeclaration, clusterOf, splitDeclaration } from '../target/cluster-declaration.ts';
 import type { ManifestsTarget } from '../target/manifests-target.ts';
 import type { LoadedManifestsTarget } from '../target/server-target.ts';
 import { withProgramsIn } from './client-programs.ts';
+import { CLUSTER_FIELDS, clusterProblem } from './cluster-fields.ts';
 import { type InputSource, STANDARD_INPUT } from './manifests-files.ts';
 import { readManifests, shown } from './manifests-input.ts';
 import { projectClients } from './project-clients.ts';
@@ -57,6 +60,7 @@ export function manifestsFileSchema(
 ): v.GenericSchema {
   return strictFields({
     ...FIELDS,
+    ...CLUSTER_FIELDS,
     clients: v.optional(clients),
     ...shortForm,
     name: v.optional(text),
@@ -68,6 +72,7 @@ const { name, summary, clients, workloads, setUp, role, errors, settings, readyT
 const MODULE = strictFields({
   ...{ name, summary, workloads, setUp, role, errors, settings, readyTimeoutS },
   ...FIELDS,
+  cluster: COMMON_FIELDS.cluster,
   clients: v.optional(clients),
 } satisfies Record<keyof ManifestsTarget, v.GenericSchema>);
 
@@ -75,6 +80,8 @@ interface Origin {
   /** The paths of the target are relative to it. */
   readonly directory: string;
   readonly stdin: InputSource | undefined;
+  /** Where the target declares its cluster. Default: in the field `cluster`, as a module does. */
+  readonly clusterPath?: Path;
   /** Reports a problem with a field of the target. */
   errorOf(problem: Problem): BadInputError;
 }
@@ -98,15 +105,15 @@ export async function loadManifestsFile(file: string, stdin?: InputSource): Prom
   const written = withTypedText(
     yaml,
     yaml.parse(manifestsFileSchema(CLIENTS), { nameOf: dottedPath }),
-  ) as Omit<ManifestsTarget, 'name' | 'setUp'> & ShortForm;
+  ) as Omit<ManifestsTarget, 'name' | 'setUp'> & ShortForm & ClusterDeclaration;
   const errorAt = ({ path: at, message }: Problem): BadInputError => yaml.error(yaml.lineOf(at), message);
   const problem = shortFormProblem(written);
   if (problem !== undefined) throw errorAt(problem);
-  const given = withLongForm(written);
+  const { others: given, ...declared } = splitDeclaration(withLongForm(written));
   const directory = path.dirname(file);
   return load(
-    { name: path.basename(file), ...given, clients: withProgramsIn(directory, given.clients) },
-    { directory, stdin, errorOf: (each) => errorAt(asWritten(each, written)) },
+    { name: path.basename(file), ...given, ...declared, clients: withProgramsIn(directory, given.clients) },
+    { directory, stdin, clusterPath: [], errorOf: (each) => errorAt(asWritten(each, written)) },
   );
 }
 
@@ -146,14 +153,18 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
   const { service, clientRole } = entranceOf(given, isolated, roles, origin);
   const first = (role: string): number[] =>
     service?.owners.includes(role) ? service.ports.map(({ targetPort }) => targetPort) : [];
+  const ports = Object.fromEntries(
+    roles.map((role) => [role, [...new Set([...first(role), ...isolated.ports[role]!])]]),
+  );
+  const outline = { layout, ports, settings: Object.keys(given.settings ?? {}) };
   const resolved = projectClients({
-    ports: Object.fromEntries(
-      roles.map((role) => [role, [...new Set([...first(role), ...isolated.ports[role]!])]]),
-    ),
+    ...outline,
     clientRole,
-    settings: Object.keys(given.settings ?? {}),
     file: { clients, at: [], errorOf: origin.errorOf },
   });
+  const cluster = clusterOf(given) && { cluster: { ...given.cluster, ports } };
+  const problem = clusterProblem({ ...resolved, ...cluster }, outline, origin.clusterPath ?? ['cluster']);
+  if (problem !== undefined) throw origin.errorOf(problem);
   const application: Application = {
     ...isolated,
     clientService: service,
@@ -172,6 +183,7 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     summary: `the pods of ${names.map(shown).join(' and ')}`,
     ...shared,
     ...resolved,
+    ...cluster,
     nodeCount: layout.length,
     ports: [],
     command: onlyOnKubernetes,

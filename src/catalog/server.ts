@@ -7,8 +7,20 @@ import * as v from 'valibot';
 import { onlyRoleWithPorts } from '../clients/resolve-target.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { dottedPath, findProblem, flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
+import {
+  dottedPath,
+  findProblem,
+  flag,
+  integerFrom,
+  listOf,
+  type Path,
+  type Problem,
+  strictFields,
+  text,
+} from '../core/schema.ts';
 import type { ClientDescription } from '../target/client-description.ts';
+import { clusterOf } from '../target/cluster-declaration.ts';
+import { withKind } from '../target/kinds.ts';
 import type {
   GivenServer,
   Installation,
@@ -18,9 +30,10 @@ import type {
   ServerRole,
   ServerTarget,
 } from '../target/server-target.ts';
-import { withRolesResolved } from '../target/server-target.ts';
+import { layoutOf, withRolesResolved } from '../target/server-target.ts';
 import { clientsProblem, type Surroundings } from './client-problems.ts';
 import { type Fields, oneOf, port } from './client-schema.ts';
+import { CLUSTER, clusterProblem } from './cluster-fields.ts';
 import { pluginFields, withGuards } from './plugin-fields.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 
@@ -109,6 +122,7 @@ export const COMMON_FIELDS = {
   clientRole: v.optional(text),
   setUp: v.optional(fn),
   role: v.optional(fn),
+  cluster: CLUSTER,
   readClock: v.optional(fn),
   invariants: v.optional(fn),
   ...RECOVERY_FIELDS,
@@ -141,6 +155,7 @@ export function checkedServer(given: GivenServer, file: string): ServerTarget<Cl
   reject(roleProblem(given));
   reject(clientsProblem(given.clients, surroundingsOf(given))?.message);
   const target = withRolesResolved(given);
+  reject(serverClusterProblem(target, ['cluster'])?.message);
   const command = (node: ServerNode): ServerCommand => {
     const result = target.command(node);
     const nameOf = (at: readonly (string | number)[]) => dottedPath([`command(${node.id})`, ...at]);
@@ -153,6 +168,18 @@ export function checkedServer(given: GivenServer, file: string): ServerTarget<Cl
     return result;
   };
   return withGuards(target, { command });
+}
+
+/** `at` is the path of the declaration in the user's file. */
+export function serverClusterProblem(target: ServerTarget<ClientDescription>, at: Path): Problem | undefined {
+  if (clusterOf(target) === undefined) return undefined;
+  const layout = layoutOf(withKind('server', { ...target } as ServerTarget), target.nodeCount);
+  const { ports, settings, clientRole } = surroundingsOf(target);
+  return clusterProblem(
+    { ...target, ...(clientRole && { clientRole }) },
+    { layout, ports, settings, paths: ['dir'] },
+    at,
+  );
 }
 
 /** The parts of a target, in any form, that its clients and its roles refer to. */

@@ -1,4 +1,5 @@
 /** Loads a server target from a YAML file. */
+
 import path from 'node:path';
 import { NODE_PLACEHOLDERS } from '../clients/node-description.ts';
 import { targetFrom } from '../clients/resolve-target.ts';
@@ -13,6 +14,7 @@ import type { ServerTarget } from '../target/server-target.ts';
 import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
 import { clientsProblem } from './client-problems.ts';
 import { withProgramsIn } from './client-programs.ts';
+import { SHELL_OPERATOR } from './cluster-fields.ts';
 import {
   isReadyMade,
   READY_MADE_FIELDS,
@@ -20,15 +22,13 @@ import {
   readyMadeProblems,
   withAbsolutePaths,
 } from './ready-made-roles.ts';
-import { roleProblem, surroundingsOf } from './server.ts';
+import { roleProblem, serverClusterProblem, surroundingsOf } from './server.ts';
 import { asWritten, type ShortForm, shortFormProblem, withLongForm } from './short-form.ts';
 import { placeholderProblems } from './step-problems.ts';
 import { CLIENTS, targetSchemas } from './target-schema.ts';
 import { withTypedText } from './typed-text.ts';
 import { unfinishedProblem } from './unfinished.ts';
 import { readYaml } from './yaml-file.ts';
-
-const SHELL_OPERATOR = /^(\|\|?|&&?|;|\d?>>?|<)$/;
 
 export async function loadTargetFile(file: string): Promise<ServerTarget> {
   const shown = path.relative('', file);
@@ -63,7 +63,10 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
     clients: withProgramsIn(path.dirname(file), clients),
     ...(from !== undefined && { install: { ...install, from: path.resolve(path.dirname(file), from) } }),
   };
-  return targetFrom(description, READY_MADE);
+  const target = targetFrom(description, READY_MADE);
+  const ofCluster = serverClusterProblem(target, []);
+  if (ofCluster !== undefined) throw yaml.error(yaml.lineOf(ofCluster.path), ofCluster.message);
+  return target;
 }
 
 /** `workingDirectory` beside `roles` is the default of each role that has a command of its own. */

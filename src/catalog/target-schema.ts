@@ -11,13 +11,12 @@ import type {
   TargetDescription,
 } from '../target/target-description.ts';
 import { type Fields, oneOf, port, scalar } from './client-schema.ts';
+import { CLUSTER_FIELDS, words } from './cluster-fields.ts';
 import { isReadyMade, READY_MADE_FIELDS } from './ready-made-roles.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { CLIENT_COMMAND, LIFE_CYCLE } from './server.ts';
 import { SHORT_FORM_FIELDS } from './short-form.ts';
 
-const WORDS = 'a program and its arguments, as a text or a list';
-export const words = oneOf({ string: text, list: v.pipe(listOf(scalar), v.minLength(1, WORDS)) }, WORDS);
 const names = v.optional(listOf(text));
 
 const NODE = {
@@ -89,6 +88,7 @@ const COMMON = {
   starts: v.optional(v.record(v.string(), START)),
   versions: v.optional(listOf(value)),
   ...RECOVERY_FIELDS,
+  ...CLUSTER_FIELDS,
   survivesLostDisks: v.optional(flag),
   privateRoot: v.optional(flag),
   mayChange: names,

@@ -9,6 +9,7 @@ import type { YamlFile } from './yaml-file.ts';
 const TEXT_PATHS: readonly RegExp[] = [
   /^(roles\/[^/]+\/)?(environment|run|prepare|beside)\//,
   /^(versions|starts)\//,
+  /^(leader|init|leave|beforeJoin|join|maintenance\/[^/]+)\/(\d+\/)?(run|headers)\//,
   /^(headers|http\/(headers|password))\//,
   /^(login|setUp)\/(\d+\/)?(headers|query|form)\//,
   /^clients\/[^/]+\/(command|\w+\/(password|headers))\//,

@@ -141,7 +141,11 @@ async function probe(request: string, node: ServerNode, surroundings: Surroundin
 }
 
 /** `subject` is the node itself, or in a list the node of one entry. */
-function variablesOf(subject: ServerAddress, node: ServerNode, surroundings: Surroundings): Variables {
+export function variablesOf(
+  subject: ServerAddress,
+  node: ServerNode,
+  surroundings: Pick<Surroundings, 'lists' | 'portsOf'>,
+): Variables {
   const { nodes, installFolder, settings } = node;
   const partOf = (owner: ServerAddress | undefined, name: string): unknown => {
     if (owner === undefined) return undefined;

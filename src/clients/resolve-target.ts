@@ -2,9 +2,11 @@
  * Turns what is data in a server target into functions. The simulator evaluates this module again on the
  * clients' machine, so that those functions use the simulated network and time.
  */
+
 import { recoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { ClientDescription } from '../target/client-description.ts';
+import { splitDeclaration } from '../target/cluster-declaration.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import {
   type GivenServer,
@@ -56,6 +58,7 @@ export function resolveTarget(given: GivenServer): ServerTarget {
 
 /** The target of a YAML file. The description must be valid, and have a name. */
 export function targetFrom(description: TargetDescription, readyMade: ReadyMade): ResolvedTarget {
+  const { cluster, others } = splitDeclaration(description);
   const {
     name = '',
     summary = '',
@@ -68,7 +71,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     settings = {},
     clients,
     ...rest
-  } = description;
+  } = others;
   const { survivesLostDisks, privateRoot, mayChange: _mayChange, tests, ...node } = rest;
   const common = {
     ...{ name, summary, clients },
@@ -76,6 +79,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     ...(versions && { versions }),
     ...(survivesLostDisks && { survivesLostDisks }),
     ...recoveryDeclaration(description),
+    ...(cluster && { cluster: { ...cluster, ...(lists && { lists }) } }),
     ...(privateRoot && { privateRoot }),
     settings: mapValues(settings, (each) => ({
       doc: '',
@@ -115,7 +119,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
   };
 }
 
-function portsIn({
+export function portsIn({
   roles,
   ports,
 }: ServerTarget<ClientDescription>): (node: ServerAddress) => readonly number[] {

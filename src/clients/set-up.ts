@@ -28,6 +28,8 @@ export class SetUp {
   readonly #pending: Map<Section, Call[]>;
   readonly #loggedIn = new Set<Section>();
   #rejectedSinceMs: number | undefined;
+  /** A node that responds with an error may be a standby, so the next attempt goes to the next node. */
+  #refusalCount = 0;
 
   constructor(session: Session) {
     this.#session = session;
@@ -37,9 +39,9 @@ export class SetUp {
     );
   }
 
-  /** `nodes` are those that clients connect to. The steps go to the first. */
+  /** `nodes` are those that clients connect to. The steps go to the first that accepts writes. */
   async run(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
-    const link = new Link(this.#session, nodes[0]!);
+    const link = new Link(this.#session, nodes[this.#refusalCount % nodes.length]!);
     link.limitWaitMs = LIMIT_WAIT_MS.real;
     try {
       let first: Failure | undefined;
@@ -67,6 +69,9 @@ export class SetUp {
     const misfit = misfitOf(this.#session, attempt.exchanges.length > 0 ? `${protocol}.${field}` : protocol, [
       attempt,
     ]);
+    if (attempt.exchanges.at(-1)?.response !== undefined) this.#refusalCount++;
+    // A standby's response says nothing about the step.
+    if (attempt.completion.error === 'not-leader') throw new Error(failureText(misfit));
     this.#rejectedSinceMs = isRejected(attempt) ? (this.#rejectedSinceMs ?? nowMs()) : undefined;
     if (nowMs() - (this.#rejectedSinceMs ?? Infinity) >= REJECTED_MS_MAX) return misfit;
     throw new Error(failureText(misfit));

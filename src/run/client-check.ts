@@ -2,6 +2,7 @@
  * Checks a client description before the system: a few operations, one at a time and without faults. They
  * get a cluster of their own, so the real run starts with the same data and trace as it would without them.
  */
+
 import { type Catalog, isPath } from '../catalog.ts';
 import {
   type Comparison,
@@ -11,6 +12,7 @@ import {
 } from '../clients/resources/watch/comparison.ts';
 import type { Cluster } from '../core/cluster.ts';
 import { BadInputError, FaultlineError } from '../core/errors.ts';
+import { isLeading } from '../core/faults/victims.ts';
 import type { Completion } from '../core/history/op.ts';
 import { NodeFailure } from '../core/node-failure.ts';
 import type { Plan } from '../core/plan.ts';
@@ -261,7 +263,9 @@ async function ask<T = Misfit | null>(
   guard?: UserFileGuard,
 ): Promise<T | undefined> {
   if (signal?.aborted) return undefined;
-  const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
+  const nodes = clientNodesOf(parts.target.plugin, scenario.nodes);
+  const leader = cluster.view.nodes.find((node) => isLeading(node) && nodes.includes(node.id));
+  const client = cluster.client(0, leader?.id ?? nodes[0]!);
   let completion: Completion | undefined;
   // A report of progress reads the real clock, so it waits until the simulator has paused.
   const unreported: string[] = [];

@@ -2,7 +2,9 @@
  * How a replicated system finds its leader, changes its members and is maintained. The declaration is plain
  * data with the same fields in every kind of target. See docs/reference/clusters.md.
  */
+
 import type { ResponseCondition, TlsDescription } from './client-description.ts';
+import type { NodeLayout, ServerTarget } from './server-target.ts';
 import type { NodeList, Words } from './target-description.ts';
 
 /** What the response or the output of a step must have. Without any of these, the step must only succeed. */
@@ -24,7 +26,6 @@ export interface RequestStep extends StepConditions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly json?: unknown;
   readonly body?: string;
-  /** Default: as the HTTP client of the same port. */
   readonly tls?: boolean | TlsDescription;
 }
 
@@ -72,6 +73,59 @@ export interface ClusterDeclaration {
 /** A declaration after loading, with what its steps need to know about the target. */
 export interface LoadedCluster extends ClusterDeclaration {
   readonly lists?: Readonly<Record<string, NodeList>>;
-  /** The ports of each role. A target without roles has them under the empty name. */
-  readonly ports: Readonly<Record<string, readonly number[]>>;
+  /** The ports of each service of a project. */
+  readonly ports?: Readonly<Record<string, readonly number[]>>;
+}
+
+const FIELD_NAMES: readonly (keyof ClusterDeclaration)[] = [
+  'members',
+  'leader',
+  'followLeader',
+  'init',
+  'leave',
+  'beforeJoin',
+  'join',
+  'rejoinWith',
+  'maintenance',
+];
+
+/** Separates the declaration, if there is one, from the other fields of a YAML file. */
+export function splitDeclaration<T extends ClusterDeclaration>(
+  fields: T,
+): { readonly cluster?: ClusterDeclaration; readonly others: Omit<T, keyof ClusterDeclaration> } {
+  const entries = Object.entries(fields);
+  const isDeclared = ([name]: [string, unknown]): boolean => FIELD_NAMES.some((each) => each === name);
+  const others = Object.fromEntries(entries.filter((each) => !isDeclared(each))) as T;
+  return entries.some(isDeclared)
+    ? { cluster: Object.fromEntries(entries.filter(isDeclared)), others }
+    : { others };
+}
+
+/** A module that is older than the declaration may keep state of its own in a field named `cluster`. */
+export function isDeclaration(value: unknown): value is ClusterDeclaration {
+  const isPlain = typeof value === 'object' && value?.constructor?.name === 'Object';
+  return isPlain && FIELD_NAMES.some((name) => name in value);
+}
+
+/** The declaration of a loaded target. */
+export function clusterOf(target: object): LoadedCluster | undefined {
+  const { cluster } = target as Pick<ServerTarget, 'cluster'>;
+  return isDeclaration(cluster) ? cluster : undefined;
+}
+
+/** The nodes that form the cluster. */
+export function membersOf<Node extends NodeLayout>(
+  target: Pick<ServerTarget, 'cluster' | 'clientRole'>,
+  nodes: readonly Node[],
+): readonly Node[] {
+  const { clientRole } = target;
+  const names = clusterOf(target)?.members ?? (clientRole === undefined ? undefined : [clientRole]);
+  return nodes.filter(
+    ({ id, role = id }) => names === undefined || names.includes(id) || names.includes(role),
+  );
+}
+
+/** Whether a step of the declaration is a command, which the deployment must be able to run. */
+export function hasCommand(steps: ClusterSteps | LeaderLog | undefined): boolean {
+  return [steps ?? []].flat().some((step) => typeof step === 'string' || 'run' in step);
 }

@@ -8,6 +8,7 @@ type Shared =
   | 'workloads'
   | 'setUp'
   | 'role'
+  | 'cluster'
   | 'errors'
   | 'settings'
   | 'readyTimeoutS'

@@ -2,7 +2,7 @@
 import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { GivenClients, ServerTarget } from './server-target.ts';
 
-type Shared = 'name' | 'workloads' | 'setUp' | 'role' | 'errors' | 'settings' | 'readyTimeoutS';
+type Shared = 'name' | 'workloads' | 'setUp' | 'role' | 'cluster' | 'errors' | 'settings' | 'readyTimeoutS';
 
 /** A target that names Kubernetes manifests, and brings clients for them. */
 export interface ManifestsTarget extends Pick<ServerTarget, Shared>, RecoveryDeclaration {

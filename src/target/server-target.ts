@@ -14,6 +14,7 @@ import type { Setting, Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Workload } from '../core/workload.ts';
 import type { ClientDescription } from './client-description.ts';
+import { type ClusterDeclaration, clusterOf } from './cluster-declaration.ts';
 import { isProject, isServer, type LoadedTarget, type ServerKind } from './kinds.ts';
 import type { Target } from './target.ts';
 
@@ -180,6 +181,8 @@ export interface ServerTarget<Description extends ClientDescription = never>
   readonly setUp?: (nodes: readonly ServerNode[]) => Promise<void>;
   /** A node's current replication role; `leader` or `primary` for the leader. Polled during the run. */
   readonly role?: (node: ServerNode) => Promise<string>;
+  /** How to find the leader, change the members and maintain the system. Its `leader` replaces `role`. */
+  readonly cluster?: ClusterDeclaration;
   /**
    * Asks the server for its wall-clock time, in milliseconds since the epoch. Enables the `clock` nemesis,
    * whose effect it proves.
@@ -283,6 +286,11 @@ export function clientNodesOf(target: LoadedTarget, count: number): NodeId[] {
   return layoutOf(target, count).flatMap(({ id, role }) =>
     wanted === undefined || role === wanted ? id : [],
   );
+}
+
+/** Whether the target says how to find its leader. */
+export function reportsLeader(target: ServerTarget): boolean {
+  return target.role !== undefined || clusterOf(target)?.leader !== undefined;
 }
 
 /** Gives a target with roles the fields that every server target has. */

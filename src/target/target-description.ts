@@ -1,6 +1,8 @@
 /** A server target as plain data, as a YAML file has it. See docs/reference/target-files.md. */
+
 import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { ClientDescription } from './client-description.ts';
+import type { ClusterDeclaration } from './cluster-declaration.ts';
 import type { ClientCommand, Installation, ServerCommand, ServerRole } from './server-target.ts';
 
 type Scalar = string | number | boolean;
@@ -66,7 +68,8 @@ export interface SettingDescription {
 /** A description has either `roles` or the fields of one role. */
 export interface TargetDescription
   extends Partial<Omit<NodeDescription, 'after' | 'image'>>,
-    RecoveryDeclaration {
+    RecoveryDeclaration,
+    ClusterDeclaration {
   readonly name?: string;
   readonly summary?: string;
   readonly roles?: Readonly<Record<string, NodeDescription | ReadyMadeDescription>>;

@@ -64,7 +64,7 @@ export const LAYERS: readonly Layer[] = [
   { name: 'clients', files: /^src\/clients\//, imports: ['core', 'target', 'inputs'] },
   { name: 'real', files: /^src\/env\/real\//, imports: ENV },
   { name: 'env', files: /^src\/env\//, imports: ['core'] },
-  { name: 'deployments', files: /^src\/deployments\//, imports: DEPLOYMENTS },
+  { name: 'deployments', files: /^src\/deployments\//, imports: [...DEPLOYMENTS, 'clients'] },
   { name: 'store', files: /^src\/store\//, imports: ['core', 'views'] },
   { name: 'formats', files: /^src\/formats\//, imports: ['core', 'store'] },
   { name: 'serve', files: /^src\/serve\//, imports: ['core', 'views', 'store'] },

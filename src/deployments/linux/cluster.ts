@@ -333,6 +333,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     workload,
     nodes: backend.servers,
     programHosts: backend.programHosts,
+    isUp: (id) => node(backend, id).view.state === 'up',
     balancerHost: backend.balancerHost,
     tests: backend.tests,
     executeTests: realTestExecutor(directory, backend.fileView?.wrapper(directory)),

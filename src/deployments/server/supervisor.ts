@@ -32,6 +32,8 @@ export interface SupervisorOptions {
    * anywhere, which in the simulator includes other programs' turns.
    */
   defer(fn: () => void): void;
+  /** The node's process has ended, or is about to. */
+  onDown?(node: NodeId): void;
   /** The deployment itself has failed. */
   onFailure(error: unknown): void;
 }
@@ -151,6 +153,7 @@ export class Supervisor {
 
   /** A fault ends the node, so its restart policy does not apply. */
   onKill(id: NodeId): void {
+    this.#options.onDown?.(id);
     if (!this.hasExited(id)) this.#node(id).enter('down');
   }
 
@@ -177,6 +180,7 @@ export class Supervisor {
 
   /** The node has exited by itself. Returns whether it is restarted. */
   onExit(id: NodeId, reason: string, isFailure: boolean, isFinal = false): boolean {
+    this.#options.onDown?.(id);
     return this.#nodes.get(id)?.onExit(reason, isFailure, isFinal) ?? false;
   }
 
@@ -187,6 +191,7 @@ export class Supervisor {
 
   /** The node has exited, and the deployment's own supervisor restarts it. */
   onRestart(id: NodeId, reason: string): void {
+    this.#options.onDown?.(id);
     this.#nodes.get(id)?.restarts.add(this.#nowMs, reason);
   }
 

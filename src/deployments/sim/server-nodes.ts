@@ -1,8 +1,11 @@
 /** The nodes of a server target. Each command of a node runs on the runtime that accepts it. */
+
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type * as Http from '../../clients/http/driver.ts';
 import type * as Resolver from '../../clients/resolve-target.ts';
 import { READY_MADE } from '../../roles/index.ts';
+import type { NodeProgram } from '../../runtimes/node/program.ts';
 import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import {
   type ServerCommand,
@@ -22,6 +25,16 @@ import { SimServer, type SimServerHost } from './server.ts';
 const RESOLVER = fileURLToPath(
   new URL(`../../clients/resolve-target${path.extname(import.meta.url)}`, import.meta.url),
 );
+
+const HTTP_DRIVER = new URL(`../../clients/http/driver${path.extname(import.meta.url)}`, import.meta.url);
+
+/** Evaluates the driver again as a part of the control program, so that it uses the simulated network. */
+export async function simulatedHttpDriver(
+  control: NodeProgram,
+  targetPath: string,
+): Promise<typeof Http.httpDriver> {
+  return ((await control.loader.import(HTTP_DRIVER.href, targetPath)) as typeof Http).httpDriver;
+}
 
 /** Empty if the target installs no directory. */
 export function installFolderOf({ target }: ClusterSpec): string {

@@ -47,7 +47,7 @@ import type { NodeSet, NodeSetParts, SimNode } from './node-set.ts';
 import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes } from './runtimes.ts';
 import { ServerInvariants } from './server-invariants.ts';
-import { installFolderOf, projectsOf, ServerNodes } from './server-nodes.ts';
+import { installFolderOf, projectsOf, ServerNodes, simulatedHttpDriver } from './server-nodes.ts';
 import { ServerStops } from './server-stops.ts';
 import { invariantsOf, type SimSystem } from './system.ts';
 import { simTestExecutor } from './test-process.ts';
@@ -341,6 +341,8 @@ export class ServerSystem implements SimSystem {
       workload,
       nodes: this.#nodes,
       launchClient: this.#launchClient,
+      isUp: (node) => this.#world.machine(node).process?.paused === false,
+      loadHttpDriver: () => simulatedHttpDriver(this.#control, this.#spec.targetPath),
       tests: nodeSet.tests,
       executeTests:
         declaredTests(target, workload) &&
@@ -371,6 +373,7 @@ export class ServerSystem implements SimSystem {
         const isStarting = (): boolean => this.supervisor!.viewOf(node.id).isStarting === true;
         return nodeSet.driverOf?.(node.id, plain, isStarting) ?? plain;
       },
+      onDown: (node) => this.#access!.roles.onDown(node),
       defer: (fn) => void this.#control.later(0, fn),
       onFailure: (error) =>
         this.#runtime.turns.abort(

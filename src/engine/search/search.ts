@@ -22,7 +22,7 @@ import type { Scenario } from '../../core/scenario.ts';
 import { NS_PER_MS } from '../../core/time.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
-import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
+import { clientNodesOf, layoutOf, reportsLeader } from '../../target/server-target.ts';
 import {
   type InapplicableRecipe,
   inapplicableText,
@@ -289,7 +289,7 @@ export class Search {
 function declaredNodes(target: LoadedTarget, count: number): DeclaredNodes | undefined {
   if (!isServer(target)) return undefined;
   const nodes = layoutOf(target, count).map(({ id }) => id);
-  return { nodes, clientNodes: clientNodesOf(target, count), reportsLeader: target.role !== undefined };
+  return { nodes, clientNodes: clientNodesOf(target, count), reportsLeader: reportsLeader(target) };
 }
 
 export function branchOf(input: ScenarioInput, parent: Scenario, fork: Fork): SeedSpec {

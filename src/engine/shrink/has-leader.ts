@@ -5,14 +5,14 @@ import { isLeading } from '../../core/faults/victims.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { scenarioSettings } from '../../core/setting.ts';
 import { isServer } from '../../target/kinds.ts';
-import { layoutOf } from '../../target/server-target.ts';
+import { layoutOf, reportsLeader } from '../../target/server-target.ts';
 
 /** Virtual time for an election. */
 const ELECTION_NS = 20e9;
 
 export async function hasLeader(scenario: Scenario, catalog: Catalog): Promise<boolean> {
   const { plugin: target, file } = await catalog.target(scenario.target);
-  if (isServer(target)) return target.role !== undefined;
+  if (isServer(target)) return reportsLeader(target);
   if (target.kind !== 'env') return false;
   // Only a running program has a role, so the simulator runs it, without load and faults.
   const cluster = await (await catalog.find('deployment', 'sim')).plugin.start({

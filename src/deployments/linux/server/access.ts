@@ -3,6 +3,7 @@
  * clients.
  */
 
+import type { StepTransport } from '../../../clients/cluster-step.ts';
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
@@ -11,6 +12,7 @@ import { clientErrorLine } from '../../../core/harness-lines.ts';
 import { withInstallAdvice } from '../../../core/install-advice.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { NodeExec } from '../../../core/node-exec.ts';
+import { clusterOf } from '../../../target/cluster-declaration.ts';
 import { declaredTests } from '../../../target/declared-tests.ts';
 import {
   type ClientSession,
@@ -21,16 +23,18 @@ import {
   type SessionOptions,
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
+import { formCluster } from '../../server/cluster-formation.ts';
+import { DeclaredCluster } from '../../server/declared-cluster.ts';
 import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
 import { logTail, retainLine } from '../../server/exit-reason.ts';
+import { LeaderProbe } from '../../server/leader-probe.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
-import { type ControlClock, NoResponseError, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
+import { REQUEST_POLLING, RoleWatcher, UNKNOWN_ROLE } from '../../server/role-watcher.ts';
+import { type ControlClock, NoResponseError, REAL_CLOCK, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
 import type { ClientLauncher } from './client-process.ts';
 import { ClientPrograms } from './client-programs.ts';
 
-const ROLE_POLL_MS = 200;
-const ROLE_TIMEOUT_MS = 1000;
 /**
  * How much is shown in error messages: log lines per node, distinct client errors, characters per line.
  */
@@ -56,6 +60,10 @@ export interface ServerAccessOptions extends SessionOptions {
   readonly tests?: ExistingTests | undefined;
   /** Set if the deployment can run commands on the nodes. */
   readonly exec?: NodeExec | undefined;
+  /** Default: the driver of the real network. */
+  readonly loadHttpDriver?: StepTransport['loadHttpDriver'];
+  /** Whether the node runs, and is not paused. */
+  readonly isUp: (node: NodeId) => boolean;
   /** The number of concurrent clients. */
   readonly concurrency: number;
   /** The limit on `setUp`, and on the start of the client programs. */
@@ -69,6 +77,10 @@ export interface ServerAccessOptions extends SessionOptions {
 }
 
 export class ServerAccess {
+  readonly roles: RoleWatcher;
+  /** Set if the target declares its cluster. */
+  readonly cluster: DeclaredCluster | undefined;
+  readonly #leaderProbe: LeaderProbe | undefined;
   readonly #options: ServerAccessOptions;
   readonly #clock: ControlClock;
   /** Set if the clients are separate programs. */
@@ -77,7 +89,6 @@ export class ServerAccess {
   readonly #session: ClientSession | undefined;
   /** Set if the load is a team's existing tests. */
   readonly #tests: ExistingTests | undefined;
-  readonly #roles = new Map<NodeId, string>();
   readonly #lines = new Map<NodeId, string[]>();
   readonly #clientErrors = new Set<string>();
   #isSetUp = false;
@@ -87,6 +98,16 @@ export class ServerAccess {
     this.#options = options;
     this.#clock = options.clock ?? REAL_CLOCK;
     const { target, workload, onLog } = options;
+    this.roles = new RoleWatcher(this.#clock);
+    const declaration = clusterOf(target);
+    const {
+      exec,
+      loadHttpDriver = async () => (await import('../../../clients/http/driver.ts')).httpDriver,
+    } = options;
+    this.cluster =
+      declaration &&
+      new DeclaredCluster({ ...options, declaration, exec, loadHttpDriver, roles: this.roles });
+    this.#leaderProbe = declaration?.leader && new LeaderProbe(declaration.leader, this.cluster!, this.roles);
     const client = target.clients[workload];
     assert(client !== undefined, `${target.name} has no client for the workload ${workload}`);
     const reached = <T extends ServerAddress>(node: T): T => ({
@@ -119,31 +140,51 @@ export class ServerAccess {
   client(id: string, nodeId: NodeId): Client & { close(): Promise<void> } {
     const { target, workload, balancerHost, onDone } = this.#options;
     const factory = target.clients[workload];
-    const node = this.#asClientsReach(this.#node(nodeId));
-    const open = (): AsyncClient | Promise<AsyncClient> =>
-      this.#tests?.client() ??
-      this.#session?.client(node) ??
-      (typeof factory === 'function' ? factory(node) : this.#programs!.take(nodeId));
-    return new ServerClientProcess({
+    const open = (wanted: NodeId = nodeId): AsyncClient | Promise<AsyncClient> => {
+      const node = this.#asClientsReach(this.#node(wanted));
+      return (
+        this.#tests?.client() ??
+        this.#session?.client(node) ??
+        (typeof factory === 'function' ? factory(node) : this.#programs!.take(wanted))
+      );
+    };
+    const isFollowing = this.cluster?.declaration.followLeader && balancerHost === undefined && !this.#tests;
+    const client: ServerClientProcess = new ServerClientProcess({
       node: balancerHost === undefined ? nodeId : undefined,
+      ...(isFollowing && { route: () => this.#leaderFor(nodeId) }),
       open,
       errors: target.errors ?? {},
       onDone,
-      onError: (message) => this.#onClientError(id, `${balancerHost ?? nodeId}: ${message}`),
+      onError: (message) => this.#onClientError(id, `${balancerHost ?? client.servingNode}: ${message}`),
     });
+    return client;
+  }
+
+  /**
+   * A deposed leader may not know it yet, and what it acknowledges then is worth testing. The clients are
+   * therefore spread over all nodes that claim to lead.
+   */
+  #leaderFor(home: NodeId): NodeId | undefined {
+    const ids = this.#clientNodes.map(({ id }) => id);
+    const leaders = this.cluster!.leaders().filter((id) => ids.includes(id));
+    return leaders[ids.indexOf(home) % leaders.length];
   }
 
   /** Resolves when the load can begin. Throws a `FaultlineError` that says why it cannot. */
   async setUp(afterTests?: () => void): Promise<void> {
     const { concurrency, readyTimeoutS: timeoutS } = this.#options;
     const { target, nodes, workload } = this.#options;
+    this.#leaderProbe?.start(nodes);
+    const isAbandoned = (): boolean => this.#isClosed || this.#options.exits().length > 0;
+    if (this.cluster)
+      await formCluster(this.cluster, this.#leaderProbe, { timeoutS, clock: this.#clock, isAbandoned });
     await this.#runSetUp('setUp', () => target.setUp?.(nodes));
     let misfit: Misfit | undefined;
     if (this.#session !== undefined)
       await this.#runSetUp(
         `clients.${workload}.setUp`,
         async () => {
-          misfit = await this.#session!.setUp(this.#clientNodes.map((node) => this.#asClientsReach(node)));
+          misfit = await this.#session!.setUp(this.#leadersFirst.map((node) => this.#asClientsReach(node)));
         },
         ClientSetUpError,
       );
@@ -163,7 +204,8 @@ export class ServerAccess {
       if (toInstall === undefined) throw new FaultlineError(code, message, error);
       throw new BadInputError('not-installed', withInstallAdvice(toInstall, message), error);
     });
-    void this.#pollRoles();
+    if (target.role !== undefined && this.#leaderProbe === undefined)
+      this.roles.watch(nodes, { ...REQUEST_POLLING, ask: (node) => target.role!(node) });
   }
 
   /** The steps may use what `setUp` saves, so those of the first start are left to the end of `setUp`. */
@@ -182,12 +224,13 @@ export class ServerAccess {
   }
 
   roleOf({ id, state }: NodeView): string {
-    return state === 'down' ? 'unknown' : (this.#roles.get(id) ?? 'unknown');
+    return state === 'down' ? UNKNOWN_ROLE : this.roles.roleOf(id);
   }
 
   /** Receives each line of the nodes' logs. */
   onLine({ node, text }: Pick<LogLine, 'node' | 'text'>): void {
     if (!this.#options.nodes.some(({ id }) => id === node)) return;
+    this.#leaderProbe?.onLine(node, text);
     if (!this.#lines.has(node)) this.#lines.set(node, []);
     retainLine(this.#lines.get(node)!, text.slice(0, LINE_MAX));
   }
@@ -202,6 +245,7 @@ export class ServerAccess {
 
   close(): void {
     this.#isClosed = true;
+    this.roles.close();
     this.#programs?.close();
     this.#tests?.close();
     this.#session?.close();
@@ -210,6 +254,11 @@ export class ServerAccess {
   get #clientNodes(): readonly ServerNode[] {
     const { target, nodes } = this.#options;
     return nodes.filter(({ role }) => target.clientRole === undefined || role === target.clientRole);
+  }
+
+  get #leadersFirst(): readonly ServerNode[] {
+    const leads = ({ id }: ServerNode): number => Number(this.cluster?.leaders().includes(id) ?? false);
+    return this.#clientNodes.toSorted((a, b) => leads(b) - leads(a));
   }
 
   #asClientsReach(node: ServerNode): ServerNode {
@@ -248,21 +297,5 @@ export class ServerAccess {
     if (this.#clientErrors.has(message) || this.#clientErrors.size >= CLIENT_ERRORS_MAX) return;
     this.#clientErrors.add(message);
     this.#options.onLog(id, clientErrorLine(this.#clock.wallMs(), message));
-  }
-
-  async #pollRoles(): Promise<void> {
-    const { target, nodes } = this.#options;
-    if (target.role === undefined) return;
-    while (!this.#isClosed) {
-      await Promise.all(
-        nodes.map(async (node) => {
-          const role = await withTimeout(ROLE_TIMEOUT_MS, () => target.role!(node), this.#clock).catch(
-            () => 'unknown',
-          );
-          this.#roles.set(node.id, role);
-        }),
-      );
-      await sleep(ROLE_POLL_MS, this.#clock);
-    }
   }
 }

@@ -14,7 +14,9 @@ import { formatFrame, framesOf } from '../../../core/stack.ts';
 export interface ServerClientOptions {
   /** The node that the client is opened for. Undefined behind a load balancer. */
   readonly node: NodeId | undefined;
-  readonly open: () => AsyncClient | Promise<AsyncClient>;
+  /** The node for the next operation. The client stays where it is if there is none. */
+  readonly route?: () => NodeId | undefined;
+  readonly open: (node: NodeId | undefined) => AsyncClient | Promise<AsyncClient>;
   readonly errors: Readonly<Record<string, string>>;
   /** Receives a description of each failed connection and each undeclared error. */
   readonly onError: (message: string) => void;
@@ -25,6 +27,7 @@ const CAUSES_MAX = 10;
 
 export class ServerClientProcess implements Client {
   readonly #options: ServerClientOptions;
+  #node: NodeId | undefined;
   #client: Promise<AsyncClient> | null = null;
   /** The client of the current operation, once it has connected. */
   #connected: AsyncClient | undefined;
@@ -34,10 +37,11 @@ export class ServerClientProcess implements Client {
 
   constructor(options: ServerClientOptions) {
     this.#options = options;
+    this.#node = options.node;
   }
 
   get servingNode(): NodeId | undefined {
-    return this.#connected?.servingNode ?? this.#options.node;
+    return this.#connected?.servingNode ?? this.#node;
   }
 
   shownExchanges(value: unknown): readonly OpExchange[] | undefined {
@@ -71,8 +75,11 @@ export class ServerClientProcess implements Client {
   async #completionOf(op: Invocation, signal: AbortSignal): Promise<Completion> {
     let client: AsyncClient;
     this.#connected = undefined;
+    const node = this.#options.route?.() ?? this.#node;
+    if (node !== this.#node) this.#drop();
+    this.#node = node;
     try {
-      this.#client ??= Promise.resolve(this.#options.open());
+      this.#client ??= Promise.resolve(this.#options.open(node));
       client = await this.#client;
       this.#connected = client;
     } catch (error) {

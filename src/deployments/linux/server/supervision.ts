@@ -53,6 +53,7 @@ export function realSupervisor(
         lastLines: () => access.lastLines([server]),
       };
     },
+    onDown: (node) => access.roles.onDown(node),
     defer: (fn) => queueMicrotask(fn),
     onFailure: (error) => time.fail(error),
   });
