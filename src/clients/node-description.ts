@@ -144,7 +144,7 @@ async function probe(request: string, node: ServerNode, surroundings: Surroundin
 export function variablesOf(
   subject: ServerAddress,
   node: ServerNode,
-  surroundings: Pick<Surroundings, 'lists' | 'portsOf'>,
+  surroundings: Omit<Surroundings, 'tlsAt'>,
 ): Variables {
   const { nodes, installFolder, settings } = node;
   const partOf = (owner: ServerAddress | undefined, name: string): unknown => {

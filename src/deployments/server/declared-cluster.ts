@@ -147,7 +147,7 @@ export class DeclaredCluster {
     return this.variables(related[owner])(part);
   }
 
-  get #surroundings(): Pick<Surroundings, 'lists' | 'portsOf'> {
+  get #surroundings(): Omit<Surroundings, 'tlsAt'> {
     const { lists, ports } = this.declaration;
     return { lists, portsOf: ports ? ({ role }) => ports[role!] ?? [] : portsIn(this.#options.target) };
   }
