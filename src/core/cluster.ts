@@ -45,6 +45,8 @@ export type Capability =
   // The nodes have several versions; one of them may be another installation of faultline.
   | 'process.upgrade'
   | 'process.installation'
+  // Commands can run on the nodes of a server.
+  | 'node.exec'
   | 'pod.delete'
   | 'pod.evict'
   | 'pod.rollout'

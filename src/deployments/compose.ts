@@ -32,6 +32,7 @@ const compose: Deployment = {
     ...LIMIT_CAPABILITIES,
     ...EQUIPPED_CAPABILITIES,
     'disk.loss',
+    'node.exec',
   ],
   optInCapabilities: EQUIPPED_CAPABILITIES,
   defaultRate: 200,

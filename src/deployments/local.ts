@@ -45,6 +45,7 @@ const local: Deployment = {
     ...SERVER_DEPLOY_CAPABILITIES,
     'clock.skew',
     'disk.loss',
+    'node.exec',
   ],
   defaultRate: 10_000,
   defaultThreadsPerNode: 20,

@@ -58,12 +58,21 @@ export interface CommandOptions extends CommandContext, Output {
   onInputWanted?(): void;
   /** Native programs only: `execve` has failed with this code. The run ends, with what this throws if any. */
   onExecError?(code: string): void;
+  /** Native programs only: a failed `execve` ends only the command, with 126 or 127 as in a shell. */
+  readonly exitsOnExecError?: boolean;
 }
 
 /** How the harness communicates with a command that it runs beside a node's own programs. */
 export type CommandIo = Pick<
   CommandOptions,
-  'onStdout' | 'onStderr' | 'onOutputBytes' | 'hasInput' | 'onInputWanted' | 'onExecError' | 'onExit'
+  | 'onStdout'
+  | 'onStderr'
+  | 'onOutputBytes'
+  | 'hasInput'
+  | 'onInputWanted'
+  | 'onExecError'
+  | 'exitsOnExecError'
+  | 'onExit'
 >;
 
 /** Call these from an event of the command's process. */

@@ -3,6 +3,7 @@
 import type { Faults } from '../../core/cluster.ts';
 import { FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeExec } from '../../core/node-exec.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -117,6 +118,8 @@ export class ComposeBackend implements NodeBackend {
       throw new FaultlineError('engine-failed', `the container engine failed: ${reasonOf(error)}`, error);
     }
   }
+
+  readonly exec: NodeExec = (...args) => new EngineCommands(this.nodes, this.#project).exec(...args);
 
   async #open(): Promise<void> {
     const spec = this.#spec;

@@ -7,6 +7,7 @@ import { basename, isAbsolute, join } from 'node:path';
 import type { Capability, Faults } from '../../core/cluster.ts';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeExec } from '../../core/node-exec.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import { isServer } from '../../target/kinds.ts';
 import type { ServerNode } from '../../target/server-target.ts';
@@ -60,6 +61,7 @@ export const SERVER_CAPABILITIES: readonly Capability[] = [
   'disk.slow',
   'disk.power-failure',
   'disk.loss',
+  'node.exec',
 ];
 
 /** A server need not survive corruption, and may have no file in which it could detect any. */
@@ -138,6 +140,8 @@ export class AgentBackend implements NodeBackend {
   get fileView(): NodeBackend['fileView'] {
     return this.#machines.fileView;
   }
+
+  readonly exec: NodeExec = (node, argv, stop) => this.nodes.get(node)!.exec(argv, stop);
 
   callees(): Promise<Map<NodeId, NodeId[]>> {
     return observedCallees([...this.nodes.values()]);

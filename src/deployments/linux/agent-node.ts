@@ -1,14 +1,19 @@
 /** The control process's view of a node whose process is managed by an agent. */
 import type { NodeView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { ExecResult } from '../../core/node-exec.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import { DEFAULT_STOP, type NodeStop, type StopRequest } from '../deploys/stops.ts';
+import { NOT_RUN } from '../server/command-result.ts';
 import { AgentClient } from './agent-client.ts';
 import type { BackendEvents, ManagedNode } from './backend.ts';
 import type { AgentStreams, Machine } from './machine.ts';
 import type { Answer } from './protocol.ts';
 import { isServerSpec, type ServerSpec, startBudgetMs } from './server/spec.ts';
+
+/** The caller limits a command, and a silent agent fails the call that stops it. */
+const EXEC_MS_MAX = 24 * 3600 * 1000;
 
 export interface AgentNodeOptions {
   readonly machine: Machine;
@@ -27,6 +32,7 @@ export class AgentNode implements ManagedNode {
   #role = 'unknown';
   #pid: number | null = null;
   #port: number | null = null;
+  #execCount = 0;
 
   constructor({ machine, streams, spec, events }: AgentNodeOptions) {
     this.id = machine.node;
@@ -103,6 +109,19 @@ export class AgentNode implements ManagedNode {
     const cut = await this.agent.call('cutPower', undefined);
     this.#gone();
     return cut;
+  }
+
+  exec(argv: readonly string[], stop: AbortSignal): Promise<ExecResult> {
+    if (stop.aborted) return Promise.resolve(NOT_RUN);
+    const id = this.#execCount++;
+    return new Promise((resolve, reject) => {
+      const onStop = (): void => void this.agent.call('stopExec', id).catch(reject);
+      stop.addEventListener('abort', onStop);
+      void this.agent
+        .call('exec', { id, argv }, EXEC_MS_MAX)
+        .then(resolve, reject)
+        .finally(() => stop.removeEventListener('abort', onStop));
+    });
   }
 
   async retire(): Promise<void> {

@@ -8,6 +8,7 @@ import type { Faults, NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import type { Crash } from '../../core/crash.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeExec } from '../../core/node-exec.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -108,6 +109,8 @@ export interface NodeBackend {
   readonly fileView?: PrivateView | undefined;
   /** Set if the load is the existing tests of a Compose project. */
   readonly tests?: ExistingTests | undefined;
+  /** Set if the deployment has the capability `node.exec`. */
+  readonly exec?: NodeExec;
   /** The total time for which the backend itself has delayed the starts of nodes. No timeout counts it. */
   excusedMs?(): number;
   /** The engine's ids of the nodes' containers, whose processes do not descend from the control process. */

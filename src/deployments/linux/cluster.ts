@@ -336,6 +336,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     isUp: (id) => node(backend, id).view.state === 'up',
     balancerHost: backend.balancerHost,
     tests: backend.tests,
+    exec: backend.exec,
     executeTests: realTestExecutor(directory, backend.fileView?.wrapper(directory)),
     clientWrapper: backend.fileView?.wrapper(),
     concurrency: spec.concurrency,

@@ -17,6 +17,7 @@ import type { Incarnation, ProcessExit } from './incarnation.ts';
 import { NodeProcess } from './node-process.ts';
 import { type ProcessRef, stateOf } from './proc.ts';
 import { checkCommand } from './server/command-check.ts';
+import { ServerCommands, type ServerLaunch } from './server/commands.ts';
 import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { removeSecretFiles } from './server/secret-files.ts';
@@ -36,6 +37,7 @@ export interface NodeRunnerOptions {
   /** Reports a process that must not outlive the run. */
   readonly onSpawn: (process: ProcessRef) => void;
   readonly onGone: (process: ProcessRef) => void;
+  readonly onCommandExit?: (pid: number) => void;
   readonly onLog: (text: string) => void;
   /** The node reported a new role. */
   readonly onRole?: (role: string) => void;
@@ -45,6 +47,11 @@ export interface NodeRunnerOptions {
 
 export class NodeRunner implements ManagedNode {
   readonly id: NodeId;
+  readonly commands: ServerCommands = new ServerCommands({
+    launch: () => (this.#retired ? undefined : this.#launch),
+    isPaused: () => this.#state === 'paused',
+    onCommandExit: (pid) => this.#options.onCommandExit?.(pid),
+  });
   readonly #options: NodeRunnerOptions;
   readonly #checkedPrograms = new Set<string>();
   #process: Incarnation | null = null;
@@ -62,6 +69,7 @@ export class NodeRunner implements ManagedNode {
   #isPrepared = false;
   /** The specification of a server's first start, which names what `retire` must remove. */
   #serverSpec: ServerSpec | undefined;
+  #launch: ServerLaunch | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(id: NodeId, options: NodeRunnerOptions) {
@@ -105,6 +113,7 @@ export class NodeRunner implements ManagedNode {
     const wrapper = this.#options.wrap?.() ?? [];
     if (isServerSpec(spec)) {
       this.#serverSpec ??= spec;
+      this.#launch = { spec, wrapper };
       if (!this.#isPrepared) await prepareServer(spec, wrapper, events.onLog);
       this.#isPrepared = true;
       // An upgrade may bring a program that no earlier start has checked.
@@ -137,12 +146,14 @@ export class NodeRunner implements ManagedNode {
 
   async kill(): Promise<number | null> {
     const process = this.#process;
-    if (process === null) return null;
+    const commandsGone = this.commands.killAll();
+    if (process === null) return commandsGone.then(() => null);
     this.#ending = true;
     this.#wasKilledRunning ||= /^[RSDTtIU]$/.test(stateOf(process.ref.pid) ?? '');
     this.#address = undefined;
     process.signal('SIGKILL');
     const { signal } = await process.exited;
+    await commandsGone;
     return signal === 'SIGKILL' ? process.ref.pid : null;
   }
 
@@ -203,7 +214,8 @@ export class NodeRunner implements ManagedNode {
   }
 
   pause(): Promise<number | null> {
-    return this.#inOrder(() => this.#pause());
+    // A command that started after the signal would keep the node from counting as stopped.
+    return this.#inOrder(() => this.commands.holding(() => this.#pause()));
   }
 
   async #pause(): Promise<number | null> {
@@ -265,6 +277,7 @@ export class NodeRunner implements ManagedNode {
   }
 
   #onExit(process: Incarnation, { code, signal }: ProcessExit): void {
+    void this.commands.killAll();
     this.#options.onGone(process.ref);
     if (this.#process === process) {
       this.#process = null;

@@ -7,6 +7,7 @@
 import type { Capability, DiskDamage, Strobe } from '../../core/cluster.ts';
 import type { Crash } from '../../core/crash.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { ExecResult } from '../../core/node-exec.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { LinkCalls } from './links/protocol.ts';
@@ -89,6 +90,9 @@ export interface AgentCalls extends NetworkCalls, SocketCalls, LinkCalls, LimitC
   wipe(): number;
   pause(): number | null;
   resume(): number | null;
+  /** The caller chooses the `id`, by which `stopExec` kills the command. */
+  exec(command: { readonly id: number; readonly argv: readonly string[] }): ExecResult;
+  stopExec(id: number): null;
   /** Null if the node is not up; the change then applies when it starts. */
   changeClock(change: ClockChange): ClockMove | null;
   resetClock(): ClockMove | null;

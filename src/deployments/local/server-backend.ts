@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeExec } from '../../core/node-exec.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
@@ -59,6 +60,8 @@ export class LocalServerBackend implements NodeBackend {
     }
   }
 
+  readonly exec: NodeExec = (node, argv, stop) => this.nodes.get(node)!.commands.run(argv, stop);
+
   async heal(): Promise<void> {
     this.faults.clock?.reset();
   }
@@ -80,6 +83,7 @@ export class LocalServerBackend implements NodeBackend {
         this.#cleanup.forget(id, process);
         clock?.onProcessGone(process.pid);
       },
+      onCommandExit: (pid) => clock?.onProcessGone(pid),
       onLog: (text) => spec.events.onLog(id, text),
       onUnaskedExit: (reason, crash) => spec.events.onUnaskedExit(id, reason, crash),
     });

@@ -97,6 +97,9 @@ export function runsOnlyNode(target: Server, spec: ClusterSpec): boolean {
     context.runtime !== 'native' && mentionsNode(words, context);
   return (
     observers?.needsCommands !== true &&
+    !spec.needs.includes('node.exec') &&
+    // The steps of a declared cluster may be commands.
+    !('cluster' in target && target.cluster !== undefined) &&
     spec.nativeNodes === undefined &&
     typeof target.clients[workload] === 'function' &&
     commandLinesOf(target, nodes.length, settings).every(isNode)

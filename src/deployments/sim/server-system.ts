@@ -13,6 +13,7 @@ import type { HostLookup } from '../../core/fingerprint.ts';
 import { HangError } from '../../core/hang-error.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { NodeExec } from '../../core/node-exec.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
@@ -43,6 +44,7 @@ import { diskReachResult } from './faults/disk-reach.ts';
 import { SimStepFaults } from './faults/step-faults.ts';
 import { GapGuard } from './guards/gap-guard.ts';
 import { type GapContext, gapHint } from './guards/gap-hint.ts';
+import { simNodeExec } from './node-exec.ts';
 import type { NodeSet, NodeSetParts, SimNode } from './node-set.ts';
 import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes } from './runtimes.ts';
@@ -99,6 +101,7 @@ export class ServerSystem implements SimSystem {
   readonly #nodes: readonly ServerNode[];
   readonly #control: NodeProgram;
   readonly #launchClient: ClientLauncher | undefined;
+  readonly #exec: NodeExec;
   readonly #stops: ServerStops;
   readonly #servers = new Map<NodeId, SimNode>();
   readonly #invariants: ServerInvariants | undefined;
@@ -138,6 +141,12 @@ export class ServerSystem implements SimSystem {
     this.#nodes = serverNodes({ ...spec, versions: this.versions }, machines);
     this.#control = this.#startControl();
     this.#clock = clockOf(this.#control);
+    this.#exec = simNodeExec({
+      control: this.#control,
+      clock: this.#clock,
+      servers: this.#servers,
+      areContainers: target.kind === 'compose',
+    });
     this.#nodeSet = createNodes({
       ...{ spec, launcher, runtimes, kernel: this.#kernel, versions: this.versions },
       ...{ control: this.#control, clock: this.#clock },
@@ -344,6 +353,7 @@ export class ServerSystem implements SimSystem {
       isUp: (node) => this.#world.machine(node).process?.paused === false,
       loadHttpDriver: () => simulatedHttpDriver(this.#control, this.#spec.targetPath),
       tests: nodeSet.tests,
+      exec: this.#exec,
       executeTests:
         declaredTests(target, workload) &&
         simTestExecutor(path.dirname(this.#spec.targetPath), this.#control, this.#launcher),

@@ -44,6 +44,11 @@ export function startInContainer(
   const result = attempt(() => exec(process.firstThread, { file, argv, environment }));
   if (result === 0) return task.isAlive;
   const code = result instanceof Errno ? result.code : getSystemErrorName(result);
+  return refuseExec(process, name, code);
+}
+
+/** Ends the process of a program whose `execve` has failed with `code`. */
+export function refuseExec(process: GuestProcess, name: string, code: string): false {
   const exitCode = code === 'ENOENT' ? EXIT.NOT_FOUND : EXIT.CANNOT_EXECUTE;
   return refuse(process, exitCode, `exec: "${name}": ${reasonOf(code)}`);
 }

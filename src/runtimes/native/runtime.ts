@@ -7,7 +7,7 @@ import type { Machine, Process } from '../../sim/process.ts';
 import { SYSTEM_DIRECTORIES } from '../host-programs.ts';
 import type { CommandOptions, Environment, Launcher, Refusal, RunningCommand } from '../program-runtime.ts';
 import { CALLS } from './calls/index.ts';
-import { startInContainer } from './container-start.ts';
+import { refuseExec, startInContainer } from './container-start.ts';
 import { InputPipe } from './descriptions/input-pipe.ts';
 import { Breakpoints } from './guest/breakpoints.ts';
 import { exec } from './guest/exec.ts';
@@ -100,6 +100,7 @@ export class NativeRuntime implements Launcher {
       const result = attempt(() => exec(thread!, { file, argv, environment }));
       if (result !== 0) {
         const code = result instanceof Errno ? result.code : getSystemErrorName(result);
+        if (options.exitsOnExecError === true) return void refuseExec(process, program, code);
         options.onExecError?.(code);
         const hint = code === 'ENOEXEC' ? ': a script needs a #! line that names its interpreter' : '';
         unsupported(`it cannot be executed (${code})${hint}`);

@@ -5,6 +5,7 @@ import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Container } from 'dockerode';
 import type { NodeId } from '../../../core/node.ts';
+import type { NodeExec } from '../../../core/node-exec.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import { statusOf } from '../../docker/engine.ts';
 import { assertionEnvironment } from '../../linux/assertion-files.ts';
@@ -17,12 +18,15 @@ import {
   TEST_DIRECTORY,
   type TemplateFile,
 } from '../../project/test-commands/find-commands.ts';
+import { commandResult, type OnOutputLine } from '../../server/command-result.ts';
+import { REAL_CLOCK } from '../../server/timeout.ts';
 import { exitCodeOf } from '../exec.ts';
 import { outputDirectory } from '../project.ts';
 import type { RunningProject } from '../running-project.ts';
 import type { ServiceNode } from '../service-node.ts';
 
 const SIGKILL_EXIT = 137;
+const CONFLICT = 409;
 
 export class EngineCommands implements CommandContainers {
   readonly #nodes: ReadonlyMap<NodeId, ServiceNode>;
@@ -41,11 +45,24 @@ export class EngineCommands implements CommandContainers {
     return this.run(found.service, [pathOf(found)], stop, onLine);
   }
 
+  /** The engine rejects a command in a container that is paused or down, which it may become at any time. */
+  readonly exec: NodeExec = (service, argv, stop) => {
+    const node = this.#nodes.get(service)!;
+    const run = async (onLine: OnOutputLine): Promise<number | null> => {
+      if (node.view.state === 'down') return null;
+      return this.run(service, argv, stop, onLine).catch((error: unknown) => {
+        if (statusOf(error) === CONFLICT) return null;
+        throw error;
+      });
+    };
+    return commandResult({ stop, clock: REAL_CLOCK, mustWait: () => node.view.state === 'paused', run });
+  };
+
   async run(
     service: NodeId,
     argv: readonly string[],
     stop: AbortSignal,
-    onLine: (line: string) => void,
+    onLine: OnOutputLine,
   ): Promise<number | null> {
     const node = this.#nodes.get(service)!;
     const { incarnation } = node;
@@ -60,8 +77,8 @@ export class EngineCommands implements CommandContainers {
       AttachStderr: true,
     });
     const stream = await exec.start({ hijack: true, stdin: false });
-    const [stdout, stderr] = [0, 1].map(() => {
-      const lines = new LineSplitter(onLine);
+    const [stdout, stderr] = (['stdout', 'stderr'] as const).map((name) => {
+      const lines = new LineSplitter((line) => onLine(line, name));
       const part = new PassThrough().setEncoding('utf8').on('data', (text: string) => lines.push(text));
       stream.once('close', () => lines.end());
       return part;

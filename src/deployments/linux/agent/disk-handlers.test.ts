@@ -7,6 +7,7 @@ it.each([
 ])('a power failure %s', async (_, isSlow, expected) => {
   const calls = [];
   const runner = {
+    commands: { holding: (work) => work() },
     pause: async () => calls.push('pause'),
     kill: async () => calls.push('kill'),
     whileExiting: (act) => act(runner.kill()),

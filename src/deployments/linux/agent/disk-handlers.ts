@@ -1,7 +1,7 @@
 /** The agent's handlers for disk faults. */
 import type { NodeNetwork } from '../network/node-network.ts';
 import type { NodeRunner } from '../node-runner.ts';
-import type { Handlers } from '../protocol.ts';
+import type { Answer, Handlers } from '../protocol.ts';
 import type { NodeDisk } from './node-disk.ts';
 
 type DiskCalls = 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'sync' | 'cutPower';
@@ -36,17 +36,19 @@ export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls
       await node().disk.sync();
       return null;
     },
-    cutPower: async () => {
-      const { runner, disk, network } = node();
-      const { pid } = runner;
-      // A process neither stops nor exits before its stalled sync has ended, but the power must fail first.
-      const { isSlow } = disk;
-      if (!isSlow) await runner.pause();
-      const isSilent = await network.powerOff();
-      const lostBytes = await (isSlow
-        ? runner.whileExiting((exited) => disk.cutPower(() => exited))
-        : disk.cutPower(() => runner.kill()));
-      return { pid, lostBytes, isSilent };
-    },
+    // A command would keep the file system from being mounted again.
+    cutPower: () => node().runner.commands.holding(() => cutPower(node())),
   };
+}
+
+async function cutPower({ runner, disk, network }: NodeWithDisk): Promise<Answer<'cutPower'>> {
+  const { pid } = runner;
+  // A process neither stops nor exits before its stalled sync has ended, but the power must fail first.
+  const { isSlow } = disk;
+  if (!isSlow) await runner.pause();
+  const isSilent = await network.powerOff();
+  const lostBytes = await (isSlow
+    ? runner.whileExiting((exited) => disk.cutPower(() => exited))
+    : disk.cutPower(() => runner.kill()));
+  return { pid, lostBytes, isSilent };
 }

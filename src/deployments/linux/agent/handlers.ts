@@ -42,6 +42,7 @@ interface Prepared {
 
 export class AgentHandlers {
   readonly #sendToControl: (message: FromAgent) => void;
+  readonly #execStops = new Map<number, AbortController>();
   #prepared: Prepared | null = null;
   #spec: HostSpec | ServerSpec | null = null;
 
@@ -56,6 +57,15 @@ export class AgentHandlers {
     stop: (request) => this.#node.runner.stop(request),
     pause: () => this.#node.runner.pause(),
     resume: () => this.#node.runner.resume(),
+    exec: ({ id, argv }) => {
+      const stop = new AbortController();
+      this.#execStops.set(id, stop);
+      return this.#node.runner.commands.run(argv, stop.signal).finally(() => this.#execStops.delete(id));
+    },
+    stopExec: (id) => {
+      this.#execStops.get(id)?.abort();
+      return null;
+    },
     ...agentNetworkHandlers(() => this.#node),
     ...linkHandlers(() => this.#node.network.interceptor),
     ...clockHandlers(() => this.#node),

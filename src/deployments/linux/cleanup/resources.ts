@@ -181,8 +181,8 @@ function waitForExits(refs: readonly ProcessRef[]): void {
 }
 
 /** The live processes whose environment holds the marker. */
-export function markedPids(marker: string): number[] {
-  const entry = `${MARKER_VARIABLE}=${marker}`;
+export function markedPids(marker: string, variable: string = MARKER_VARIABLE): number[] {
+  const entry = `${variable}=${marker}`;
   if (!hasProc()) return pidsWithVariable(entry);
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && environmentOf(name).includes(entry))
