@@ -80,5 +80,6 @@ it('stops before the load if the check removes a record', async () => {
 it('is valid if each start recreates the record', async () => {
   const { exitCode, stdout } = await userWith('{data}/db.json', '1').run(`test ${OPTIONS} --no-report`);
   expect(stdout).toMatch(/VALID.*each\s+start\s+recreates/s);
+  expect(stdout.match(/only the records of \/notes are watched/g)).toHaveLength(1);
   expect(exitCode).toBe(0);
 });

@@ -93,17 +93,20 @@ export class ResourceSession implements ResourceContext {
     signal?: AbortSignal,
   ): Promise<Comparison | Renewal | null> {
     const { RecordWatch, renewalOf } = await import('./watch/record-watch.ts');
-    const { describedSource, loginValues } = await import('./watch/sources.ts');
+    const { describedSource } = await import('./watch/sources.ts');
     const access = { resources: this, links, signal };
     if (request.step === 'renewal') return renewalOf(access, request.comparison);
     if (request.step === 'compare') return this.#compareRecords?.(links) ?? null;
     if (this.#compareRecords !== undefined) return null;
-    const watch = new RecordWatch(loginValues(this));
+    const watch = new RecordWatch();
     for (const [name, description] of Object.entries(this.#executed)) {
       const source = describedSource(this, name, description);
       if (source !== undefined) await watch.add(access, source);
     }
-    this.#compareRecords = (later) => watch.compare({ resources: this, links: later }, {});
+    this.#compareRecords = async (later) => {
+      const comparison = await watch.compare({ resources: this, links: later }, {});
+      return { ...comparison, notes: [...comparison.notes, watch.scopeNote(access)] };
+    };
     return null;
   }
 

@@ -26,6 +26,7 @@ export interface OuterSession extends Pick<LinkSession, 'variables'> {
   readonly mapping: { readonly description: ClientDescription; readonly sections: readonly Section[] };
   readonly nodes: readonly ServerNode[];
   shown(text: string): string;
+  logIn(section: Section, node: ServerNode): Promise<Attempt>;
 }
 
 /** What the resources of one session share. */

@@ -54,6 +54,13 @@ export async function learnDelete(lab: Lab): Promise<void> {
   if (update !== undefined) await learnUpdateOfDeleted(lab, specimen, update);
 }
 
+/** Learns only the request, from a record that exists, for a check that must not create more of them. */
+export async function learnDeleteRequest(lab: Lab): Promise<void> {
+  const specimen = [...lab.specimens].findLast(({ id }) => id !== undefined);
+  if (specimen && lab.guard.isProven && lab.draft.delete === undefined && itemPath(lab) !== undefined)
+    await acknowledgedDeletion(lab, specimen);
+}
+
 function learnNoDelete(lab: Lab, cause: string): undefined {
   lab.learn({ delete: false });
   lab.note(`deletes are not tested, because ${cause}; to test them, ${operationAdvice(lab, 'delete')}`);

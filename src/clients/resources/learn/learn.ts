@@ -10,10 +10,11 @@ import type { Session } from '../../session.ts';
 import { parentNames } from '../descriptions.ts';
 import { markFormat } from '../marks.ts';
 import { fieldAt } from '../paths.ts';
+import { acceptedFields } from '../watch/sources.ts';
 import { learnConditionalUpdate } from './conditional-update.ts';
 import { learnCreateAndRead } from './create.ts';
 import { CreateGuard } from './create-guard.ts';
-import { learnDelete } from './delete.ts';
+import { learnDelete, learnDeleteRequest } from './delete.ts';
 import { mentionsId } from './identity.ts';
 import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
 import { learnList } from './list.ts';
@@ -51,17 +52,35 @@ export async function learnResources(
   session: Session,
   links: readonly Link[],
   signal?: AbortSignal,
-  { onResource, skipsPages = false, isSimulated = false, renewed = [] }: LearningOptions = {},
+  options: LearningOptions = {},
 ): Promise<Learning | (Misfit & ResourceFindings)> {
   const resources = session.resources!;
+  const { isSimulated = false, renewed = [] } = options;
   const labOf = (name: string): Lab => new Lab(session, links, name, signal, (lab) => new CreateGuard(lab));
-  const labs = Object.keys(resources.given).map(labOf);
+  const names = Object.keys(resources.given);
   const sideEffects = new SideEffects({ resources, links, signal }, isSimulated ? 'all' : renewed);
   const unread = new Map<string, Misfit | undefined>();
-  for (const { name } of labs) unread.set(name, await misfitIn(() => sideEffects.watch(labOf(name))));
+  for (const name of names) unread.set(name, await misfitIn(() => sideEffects.watch(labOf(name))));
+  for (;;) {
+    const labs = names.map(labOf);
+    const findings = await learnAll(labs, unread, sideEffects, options);
+    if (!('problem' in findings) || !sideEffects.mayBeDerived(findings, labs)) return findings;
+    for (const lab of labs) await misfitIn(() => learnDeleteRequest(lab));
+    await cleanUpAll(labs);
+    const harm = await misfitIn(() => sideEffects.learnDerived(labs[0]!, findings));
+    if (harm !== undefined) return afterOverwrite(harm);
+  }
+}
+
+async function learnAll(
+  labs: readonly Lab[],
+  unread: ReadonlyMap<string, Misfit | undefined>,
+  sideEffects: SideEffects,
+  { onResource, skipsPages = false }: LearningOptions,
+): Promise<Learning | (Misfit & ResourceFindings)> {
   const misfits: Misfit[] = [];
   for (const lab of labs) {
-    if (!signal?.aborted) onResource?.(lab.name);
+    if (!lab.limits.signal?.aborted) onResource?.(lab.name);
     const misfit =
       unread.get(lab.name) ?? (await misfitIn(() => learnResource(lab, misfits, skipsPages, sideEffects)));
     if (misfit?.mayHaveOverwritten) return afterOverwrite(await sideEffects.withOtherHarm(misfit));
@@ -71,10 +90,10 @@ export async function learnResources(
     );
     if (harm !== undefined) return afterOverwrite(harm);
   }
-  // Children come after their parents, and must be deleted before them.
-  for (const lab of labs.toReversed()) await misfitIn(() => cleanUp(lab));
-  const harm = await misfitIn(() => sideEffects.check(labs[0]!, 'its last writes', { isCleanedUp: true }));
+  await cleanUpAll(labs);
+  const harm = await misfitIn(() => sideEffects.checkCleanUp(labs[0]!));
   if (harm !== undefined) return afterOverwrite(harm);
+  for (const lab of labs) acceptDerived(lab, sideEffects.derived.get(lab.name));
   const fitting = labs.filter(({ name }) => !misfits.some(({ resource }) => resource === name));
   const learned = Object.fromEntries(fitting.map(({ name, draft }) => [name, inOrder(draft)]));
   const notes = [...fitting.flatMap((lab) => [...lab.notes]), ...sideEffects.notes];
@@ -82,12 +101,22 @@ export async function learnResources(
   return misfits.length === 0 ? learning : { ...misfits[0]!, ...learning, misfits };
 }
 
+/** A run leaves its records behind, so it cannot repeat the experiment. */
+function acceptDerived(lab: Lab, fields: readonly string[] | undefined): void {
+  if (fields === undefined) return;
+  lab.learn({ mayChange: [...acceptedFields(lab.given), ...fields] });
+  lab.note(
+    `a run leaves existing records changed in ${lab.resources.session.shown(fields.join(', '))}; ` +
+      `deleting the test's records undid that in the check; to silence this, add it to "mayChange"`,
+  );
+}
+
 /** Nothing is deleted, since the record may now have our marks, or be the child of one of our records. */
 function afterOverwrite(misfit: Misfit): Misfit & ResourceFindings {
   return { ...misfit, learned: {}, notes: [], misfits: [misfit] };
 }
 
-async function misfitIn(experiments: () => Promise<void>): Promise<Misfit | undefined> {
+async function misfitIn(experiments: () => Promise<unknown>): Promise<Misfit | undefined> {
   try {
     await experiments();
     return undefined;
@@ -135,6 +164,11 @@ async function createParent(lab: Lab): Promise<void> {
   if (creation.completion.type !== 'ok')
     throw lab.misfit('create', [creation], `the create of a parent failed: ${lab.reason(creation)}`);
   lab.specimens.add({ key: 0, sent: undefined, creation, fields: {}, id: creation.id });
+}
+
+/** Children come after their parents, and must be deleted before them. */
+async function cleanUpAll(labs: readonly Lab[]): Promise<void> {
+  for (const lab of labs.toReversed()) await misfitIn(() => cleanUp(lab));
 }
 
 /** The list finds the records whose ids are unknown or have moved. */

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { scaled } from '../../../../test/tiers.ts';
+import { withoutRenewed } from '../watch/comparison.ts';
 import { checked, mockSession, skipPauses } from './testing/mock-session.ts';
 import { SIDE_EFFECT_STYLES, SideEffectApi } from './testing/side-effect-api.ts';
 
@@ -35,8 +36,17 @@ it('fails if and only if a write has changed an existing record, and names what 
 
 it('stops after its first two creates if they change a record of a later resource', async () => {
   const api = new SideEffectApi({ effect: 'flag', victim: '/decks' });
-  expect((await checkOf(api)).problem).toContain('/decks: { example: …, mayChange: [isMain] }');
-  expect(api.laterWrites).toBe(1);
+  expect((await checkOf(api)).problem).toContain('/decks: { example: {"label":"a"}, mayChange: [isMain] }');
+  // The second create, and the deletes of both.
+  expect(api.laterWrites).toBe(3);
+});
+
+it('keeps the accepted fields in the line that it suggests', async () => {
+  const { problem } = await checkOf(new SideEffectApi({ effect: 'status' }), {
+    mayChange: ['city'],
+    unique: [],
+  });
+  expect(problem).toContain('/cards: { example: {"label":"a"}, …, mayChange: [city, status] }');
 });
 
 it.each([
@@ -71,31 +81,116 @@ it('ignores the records that an earlier run has left', async () => {
   expect((await checkWith({ label: 'kqzvb17' }, { isMain: false })).problem).toBeUndefined();
 });
 
+/** An application whose record 1 has the `fields` that follow from the live and from all created records. */
+function appWith(fields) {
+  const api = new SideEffectApi();
+  const state = { live: [], created: 0, deletes: 0, logins: 0 };
+  const respond = (request) => {
+    const [status, body] = api.respond(request);
+    if (status === 200 && request.method === 'POST')
+      state.created = state.live.push(body) && state.created + 1;
+    if (status === 200 && request.method === 'DELETE')
+      state.live = state.live.filter(({ id }) => id !== body.id);
+    if (request.method === 'DELETE') state.deletes++;
+    const extend = (row) => (row.id === 1 ? { ...row, ...fields(state) } : row);
+    return [status, Array.isArray(body) ? body.map(extend) : extend(body)];
+  };
+  const check = (given) =>
+    checked({ '/cards': { example: { label: 'a' }, ...given } }, respond, { skipsPages: true });
+  return { state, respond, check };
+}
+
+/** Opens a real run's client, and returns a function that invokes its watch. */
+function watchOf(resources, respond, { login, onLogIn } = {}) {
+  const session = mockSession({ resources, login }, respond, { resources });
+  session.logIn = async () => onLogIn();
+  const client = session.client({ id: 'n1', nodes: [], settings: {} });
+  return async (step, comparison) =>
+    (await client.invoke({ f: 'watch-records', value: { watch: { step, comparison } } })).value;
+}
+
 it.each([
-  ['total', 3, 9],
-  ['validFrom', '2030-01-01', '2031-01-01'],
-  ['hook', '/call?account=ann', '/call?account=bob'],
+  ['count', ({ live }) => 100 + live.length],
+  ['average', ({ live }) => (live.length === 0 ? null : 0.5)],
+  ['latest', ({ live }) => live.at(-1)?.label ?? 'Hello'],
+  ['children', ({ live }) => live.map(({ id }) => id)],
 ])(
-  'names the record whose %s stays changed, although the server may derive it',
-  async (field, before, after) => {
-    const { problem, notes } = await checkWith({ [field]: before }, { [field]: after });
-    expect([problem, notes]).toEqual([
-      undefined,
-      expect.arrayContaining([expect.stringContaining(`(1) have changed in ${field}`)]),
-    ]);
+  'learns that %s is derived, because deletes undo its change, and so does the run',
+  async (field, value) => {
+    const { check, respond } = appWith((state) => ({ [field]: value(state) }));
+    const { problem, learned, notes } = await check();
+    expect([problem, learned['/cards'].mayChange]).toEqual([undefined, [field]]);
+    expect(notes).toContainEqual(expect.stringContaining(`leaves existing records changed in ${field};`));
+    const watch = watchOf(learned, respond);
+    await watch('begin');
+    respond({ method: 'POST', url: new URL('http://app/cards'), body: { label: 'b' } });
+    expect((await watch('compare')).harmed).toEqual([]);
   },
 );
 
-it("lets a run change the activity in the record of the client's own user, and in no other", async () => {
-  const users = ['ann', 'bob'].map((name, id) => ({ id, name, postedAt: null }));
-  const resources = { '/users': { example: { name: 'a' }, list: 'GET /users' } };
+it('names only the fields that its deletes have not restored', async () => {
+  const { check } = appWith(({ live, created }) => ({ count: 100 + live.length, editedAt: 2e9 + created }));
+  expect((await check()).problem).toMatch(/"editedAt": 2000000000\n.*mayChange: \[editedAt\] }$/s);
+  const { problem, learned } = await check({ mayChange: ['editedAt'] });
+  expect([problem, learned['/cards'].mayChange]).toEqual([undefined, ['editedAt', 'count']]);
+});
+
+it('fails if a derived field stays changed after the later experiments', async () => {
+  const { check } = appWith(({ live, created }) => ({ count: 100 + (created > 3 ? created : live.length) }));
+  expect((await check()).problem).toContain('"count": 100');
+});
+
+it('fails for a count if the resource has no delete that could restore it', async () => {
+  const { check, state } = appWith(({ live }) => ({ count: 100 + live.length }));
+  expect([(await check({ delete: false })).problem, state.deletes]).toEqual([
+    expect.stringContaining('[count]'),
+    0,
+  ]);
+});
+
+it.each([
+  ['may now belong to one of its records', ({ live }) => ({ folder: live.at(-1)?.id ?? null })],
+  ['has changed in a field of the example', ({ live }) => ({ label: `${live.length} left` })],
+])('deletes nothing if an existing record %s', async (_, fields) => {
+  const { check, state } = appWith(fields);
+  expect([(await check()).problem, state.deletes]).toEqual([expect.stringContaining('record 1 of'), 0]);
+});
+
+const USERS = { '/users': { example: { name: 'a' }, list: 'GET /users' } };
+
+it("excuses what a login changes in the client's own user, and nothing else", async () => {
+  const user = { id: 1, name: 'ann', logins: 1, quota: 1 };
   const login = { request: 'POST /login', json: { name: 'ann', password: 'secret' } };
-  const session = mockSession({ resources, login }, () => [200, users]);
-  const client = session.client({ id: 'n1', nodes: [], settings: {} });
-  const watch = async (step) =>
-    (await client.invoke({ f: 'watch-records', value: { watch: { step } } })).value;
+  const watch = watchOf(USERS, () => [200, [user]], { login, onLogIn: () => user.logins++ });
   await watch('begin');
-  for (const user of users) user.postedAt = '2030-01-01T00:00:00Z';
-  const { harmed } = await watch('compare');
-  expect(harmed.map(({ record }) => record)).toEqual([{ resource: '/users', id: '1', fields: ['postedAt'] }]);
+  Object.assign(user, { logins: 2, quota: 3 });
+  const { harmed, notes } = await watch('compare');
+  expect(harmed.map(({ record }) => record)).toEqual([{ resource: '/users', id: '1', fields: ['quota'] }]);
+  expect(notes[0]).toMatch(/not watched: logins$/);
+});
+
+it.each([
+  ['the same store', { id: 1, editedAt: '2030-01-02' }, false],
+  ['a store that lacks the field', { id: 1 }, false],
+  ['a new store', { id: 1, editedAt: '2030-01-03' }, true],
+  ['a new store with new ids', { id: 2, editedAt: '2030-01-03' }, true],
+])('tells whether a changed time outlives the nodes in %s', async (_, later, isRenewed) => {
+  let user = { id: 1, editedAt: '2030-01-01' };
+  const watch = watchOf(USERS, () => [200, [{ name: 'ann', ...user }]]);
+  await watch('begin');
+  user = { id: 1, editedAt: '2030-01-02' };
+  const comparison = await watch('compare');
+  user = later;
+  const { renewed } = await watch('renewal', comparison);
+  expect(withoutRenewed(comparison.harmed, renewed)).toHaveLength(isRenewed ? 0 : 1);
+});
+
+it('says what a run watches, and what it does not', async () => {
+  const keys = { example: { name: 'a' }, list: false };
+  const watch = watchOf({ ...USERS, '/keys': keys }, () => [200, []]);
+  await watch('begin');
+  expect((await watch('compare')).notes).toEqual([
+    'only the records of /users are watched for side effects; ' +
+      'a change to /keys or to data that the target does not describe goes unnoticed',
+  ]);
 });

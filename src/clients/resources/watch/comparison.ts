@@ -3,6 +3,7 @@ import type { ChangedRecord } from '../../../core/verdict/changed-records.ts';
 import type { ExampleRecord } from '../../../target/resource-description.ts';
 import type { Step } from '../../protocol.ts';
 import type { Path } from '../learn/json-search.ts';
+import type { FieldChange } from './field-changes.ts';
 
 /** How to read the records of a resource. It is plain data, so that another cluster can use it. */
 export interface RecordSource {
@@ -16,15 +17,24 @@ export interface RecordSource {
   readonly reads: readonly (readonly Step[])[];
   /** The length up to which the list is known to be whole. */
   readonly wholeLength: number;
+  /** The fields whose changes do not count. */
+  readonly mayChange: readonly string[];
 }
 
 export interface HarmedRecord {
   readonly record: ChangedRecord;
   readonly resource: string;
+  readonly id: string;
+  /** Absent if the record is gone. */
+  readonly changes?: readonly FieldChange[] | undefined;
+  /** The record exists, and no field of the example has changed, so a delete might undo the change. */
+  readonly mayBeDerived: boolean;
   /** The change, with the earlier values. */
   readonly text: string;
   /** The earlier record, without the values that would differ if a start made it again. */
   readonly content: string;
+  /** What the target says about the resource: the start of its entry, and its `mayChange`. */
+  readonly given: { readonly entry: string; readonly mayChange: readonly string[] };
 }
 
 /** The state in which a test has left a resource, by which another cluster recognizes the same store. */
@@ -34,6 +44,8 @@ export interface StoreTrace {
   readonly marked: readonly unknown[];
   /** The `content` of each record. */
   readonly contents: readonly string[];
+  /** The ids of the records that existed before the test. */
+  readonly ids: readonly string[];
 }
 
 export interface Comparison {
@@ -46,7 +58,7 @@ export interface Comparison {
 
 /** What a new cluster shows of the harm. */
 export interface Renewal {
-  /** The resources that each cluster recreates, and the `content` of each record that is back. */
+  /** The resources that each cluster recreates, and the `content` or `changeKey` of each record that is back. */
   readonly renewed: readonly string[];
   /** The resources that still have the records of the test. */
   readonly lasting: readonly string[];
@@ -59,8 +71,14 @@ export type WatchRequest =
 
 const SHOWN_RECORDS_MAX = 50;
 
+export function changeKey({ record }: HarmedRecord): string {
+  return JSON.stringify(record);
+}
+
 export function withoutRenewed(harmed: readonly HarmedRecord[], renewed: readonly string[]): HarmedRecord[] {
-  return harmed.filter(({ resource, content }) => !renewed.includes(resource) && !renewed.includes(content));
+  return harmed.filter(
+    (each) => ![each.resource, each.content, changeKey(each)].some((key) => renewed.includes(key)),
+  );
 }
 
 /** The earlier values, for the terminal, and how to accept the side effect. */
@@ -68,15 +86,16 @@ export function harmReport(harmed: readonly HarmedRecord[]): string {
   const others = harmed.slice(SHOWN_RECORDS_MAX).map(({ record }) => `${record.id} of ${record.resource}`);
   const settings = [...new Set(harmed.map(({ resource }) => resource))].map((resource) => {
     const records = harmed.filter((each) => each.resource === resource);
-    const fields = new Set(records.flatMap(({ record }) => record.fields ?? []));
+    const { entry, mayChange } = records[0]!.given;
+    const fields = new Set([...mayChange, ...records.flatMap(({ record }) => record.fields ?? [])]);
     const value = records.every(({ record }) => record.fields) ? `[${[...fields].join(', ')}]` : 'true';
-    return `  ${resource}: { example: …, mayChange: ${value} }`;
+    return `  ${resource}: { ${entry}, mayChange: ${value} }`;
   });
   return [
     ...harmed.slice(0, SHOWN_RECORDS_MAX).map(({ text }) => text),
     ...(others.length > 0 ? [`These records have changed or are gone too: ${others.join(', ')}`] : []),
     'faultline has restored nothing, and its own records may remain. Give the test a store of its own.',
-    'To accept this side effect instead, add "mayChange" to the resource:',
+    'If the change is harmless, as that of a count or a modification time is, accept it under "resources":',
     ...settings,
   ].join('\n');
 }

@@ -5,37 +5,38 @@
 import { changeText } from '../../../core/verdict/changed-records.ts';
 import { jsonText } from '../../exact-number.ts';
 import { sleep } from '../../timers.ts';
-import { dotted, leavesIn } from '../learn/json-search.ts';
-import type { Comparison, HarmedRecord, RecordSource, Renewal, StoreTrace } from './comparison.ts';
-import { contentOf, type FieldChange, isTime } from './field-changes.ts';
+import { dotted, leavesIn, partAt } from '../learn/json-search.ts';
+import {
+  type Comparison,
+  changeKey,
+  type HarmedRecord,
+  type RecordSource,
+  type Renewal,
+  type StoreTrace,
+} from './comparison.ts';
+import { contentOf, type FieldChange, isAmong, isSame } from './field-changes.ts';
 import { type Access, readList } from './record-reader.ts';
-import { type Difference, type Differences, type Original, WatchedResource } from './watched-resource.ts';
+import { acceptedFields } from './sources.ts';
+import { type Difference, type Differences, WatchedResource } from './watched-resource.ts';
 
 export interface CompareOptions {
   /** The resources to compare. Default: all. */
   readonly only?: string;
   /** Of the other resources, only the lists are read. Default: all are read in detail. */
   readonly detailed?: string;
-  /** The test has deleted its records, so a field that merely shows one of them no longer has a mark. */
-  readonly isCleanedUp?: boolean;
+  /** By resource, further fields whose changes do not count. */
+  readonly derived?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** Long enough for a clock that counts seconds to move, and for a replica to catch up. */
 const CONFIRMATION_MS = 1100;
 const SHOWN_FIELDS_MAX = 20;
-const NOTED_MAX = 5;
 
 export class RecordWatch {
   readonly #watched: WatchedResource[] = [];
-  readonly #notes: string[] = [];
-  /** The resources and fields that have grown by more than a flag can. */
-  readonly #counters = new Set<string>();
-  /** The names with which the client logs in. */
-  readonly #logins: readonly unknown[];
-
-  constructor(logins: readonly unknown[]) {
-    this.#logins = logins;
-  }
+  readonly #notes = new Set<string>();
+  /** The resources whose lists were read, even if they were empty. */
+  readonly #covered: string[] = [];
 
   /** Call this for each resource before the first write to any. */
   async add(access: Access, source: RecordSource): Promise<void> {
@@ -44,70 +45,68 @@ export class RecordWatch {
     const watched = new WatchedResource(source, (value) => marks.isTagged(value));
     const isRead = await watched.begin(access);
     const { length } = watched.originals;
-    if (!isRead) this.#notes.push(`${source.resource}: existing records are not watched, as the list failed`);
+    if (!isRead) this.#notes.add(`${source.resource}: existing records are not watched, as the list failed`);
     else if (watched.isPartial)
-      this.#notes.push(
+      this.#notes.add(
         `${source.resource}: only the first ${length} existing records are watched for changes`,
       );
+    if (isRead) this.#covered.push(source.resource);
     if (length > 0) this.#watched.push(watched);
   }
 
-  async compare(
-    access: Access,
-    { only, detailed, isCleanedUp = false }: CompareOptions,
-  ): Promise<Comparison> {
+  /** Says what is watched, because a run without a report of harm might pass for proof that it did none. */
+  scopeNote({ resources: { given } }: Access): string {
+    const others = Object.keys(given).filter((name) => !this.#covered.includes(name));
+    const watched =
+      this.#covered.length === 0 ? 'no records' : `only the records of ${this.#covered.join(', ')}`;
+    const unwatched = [...others, 'data that the target does not describe'].join(' or to ');
+    return `${watched} are watched for side effects; a change to ${unwatched} goes unnoticed`;
+  }
+
+  async compare(access: Access, { only, detailed, derived }: CompareOptions): Promise<Comparison> {
     const harmed: HarmedRecord[] = [];
     const traces: StoreTrace[] = [];
-    const notes = [...this.#notes];
+    const unread: string[] = [];
     for (const watched of this.#watched) {
-      const { resource } = watched.source;
+      const { resource, mayChange } = watched.source;
       if ((only ?? resource) !== resource) continue;
-      const look = (): Promise<Differences> => watched.compare(access, (detailed ?? resource) === resource);
-      const harmIn = ({ differences }: Differences): Difference[] =>
-        this.#harm(access, watched, differences, isCleanedUp);
-      let seen = await look();
-      if (harmIn(seen).length > 0 || (seen.unseen > 0 && seen.rows.length === 0)) {
-        await sleep(CONFIRMATION_MS, access.signal);
-        seen = confirmed(watched, seen, await look());
-      }
-      const harm = harmIn(seen);
-      harmed.push(...harm.map((each) => harmedRecord(access, watched, each)));
-      if (harm.length > 0) traces.push(traceOf(watched, seen.rows));
-      else notes.push(...notesOn(access, watched, seen));
-    }
-    return { harmed, traces, notes };
-  }
-
-  #harm(
-    access: Access,
-    watched: WatchedResource,
-    differences: readonly Difference[],
-    isCleanedUp: boolean,
-  ): Difference[] {
-    const key = (field: string): string => `${watched.source.resource} ${field}`;
-    // SQLite and MySQL return a boolean as a number.
-    const mayBeFlag = ({ before, after }: FieldChange): boolean => `${before}${after}` === '01';
-    for (const change of differences.flatMap(({ changes = [] }) => changes))
-      if (change.kind === 'growth' && !mayBeFlag(change)) this.#counters.add(key(change.field));
-    return differences.flatMap(({ original, changes }) => {
-      if (changes === undefined) return [{ original }];
-      const isHarm = (change: FieldChange): boolean => {
-        if (change.kind === 'drift' || isAccepted(access, watched, change)) return false;
-        if (isActivity(watched, change) && this.#isLoggedIn(watched, original)) return false;
-        if (change.kind === 'growth') return !this.#counters.has(key(change.field));
-        return change.kind === 'edit' || isCleanedUp;
+      const accepted = [...mayChange, ...(derived?.get(resource) ?? [])];
+      const look = async (): Promise<Differences> => {
+        const all = await watched.compare(access, (detailed ?? resource) === resource);
+        return { ...all, differences: without(all.differences, ({ field }) => isAmong(field, accepted)) };
       };
-      return changes.some(isHarm) ? [{ original, changes: changes.filter(isHarm) }] : [];
-    });
+      let seen = await look();
+      if (seen.differences.length > 0 || (seen.unseen > 0 && seen.rows.length === 0)) {
+        await sleep(CONFIRMATION_MS, access.signal);
+        await logInAgain(access);
+        seen = this.#confirmed(access, watched, seen, await look());
+      }
+      harmed.push(...seen.differences.map((each) => harmedRecord(access, watched, each)));
+      if (seen.differences.length > 0) traces.push(traceOf(access, watched, seen.rows));
+      else if (seen.unseen > 0)
+        unread.push(`${resource}: ${seen.unseen} of the existing records could not be read again`);
+    }
+    return { harmed, traces, notes: [...this.#notes, ...unread] };
   }
 
-  /** Many records may name the user as their owner. Only one has the name in a field that a client writes. */
-  #isLoggedIn({ originals, rules }: WatchedResource, original: Original): boolean {
-    const hasLogin = ({ row }: Original): boolean =>
-      leavesIn(row).some(
-        ({ path, value }) => rules.written.has(dotted(path)) && this.#logins.includes(value),
+  /** The second look, without the fields that have moved again although nothing was written in between. */
+  #confirmed(access: Access, watched: WatchedResource, first: Differences, second: Differences): Differences {
+    // A system that has become unavailable must not hide what the first look has shown.
+    if (second.rows.length === 0 && second.unseen > 0) return first;
+    const earlier = new Map(first.differences.map(({ original, changes }) => [original, changes]));
+    const moved = second.differences.flatMap(({ original, changes = [] }) =>
+      changes.filter(({ field, after }) =>
+        earlier.get(original)?.some((each) => each.field === field && !isSame(each.after, after)),
+      ),
+    );
+    watched.ignore(moved);
+    const fields = new Set(moved.map(({ field }) => field));
+    const names = access.resources.session.shown([...fields].join(', '));
+    if (fields.size > 0)
+      this.#notes.add(
+        `${watched.source.resource}: these fields also change without a write, so they are not watched: ${names}`,
       );
-    return hasLogin(original) && originals.filter(hasLogin).length === 1;
+    return { ...second, differences: without(second.differences, ({ field }) => fields.has(field)) };
   }
 }
 
@@ -115,7 +114,8 @@ export class RecordWatch {
 export async function renewalOf(access: Access, { harmed, traces }: Comparison): Promise<Renewal> {
   const renewed: string[] = [];
   const lasting: string[] = [];
-  for (const { source, marked, contents } of traces) {
+  for (const trace of traces) {
+    const { source, marked, contents } = trace;
     const { rows } = (await readList(access, source)) ?? {};
     if (rows === undefined) continue;
     const values = new Set(rows.flatMap((row) => leavesIn(row).map(({ value }) => value)));
@@ -126,60 +126,48 @@ export async function renewalOf(access: Access, { harmed, traces }: Comparison):
       const count = (all: readonly string[]): number => all.filter((each) => each === content).length;
       if (resource === source.resource && count(now) > count(contents)) renewed.push(content);
     }
+    const changed = harmed.filter(({ resource, changes }) => resource === source.resource && changes);
+    if (changed.length > 0 && !isLasting) renewed.push(...(await undoneChanges(access, trace, changed)));
   }
   return { renewed, lasting };
 }
 
-/** The second look, without the fields that have moved again although nothing was written in between. */
-function confirmed(watched: WatchedResource, first: Differences, second: Differences): Differences {
-  // A system that has become unavailable must not hide what the first look has shown.
-  if (second.rows.length === 0 && second.unseen > 0) return first;
-  const earlier = new Map(first.differences.map(({ original, changes }) => [original, changes]));
-  const differences = second.differences.map(({ original, changes }) => {
-    const hasMoved = ({ field, after }: FieldChange): boolean =>
-      earlier
-        .get(original)
-        ?.some((each) => each.field === field && jsonText(each.after) !== jsonText(after)) ?? false;
-    watched.ignore(changes?.filter(hasMoved) ?? []);
-    return changes ? { original, changes: changes.filter((each) => !hasMoved(each)) } : { original };
+/** A start may give a record new times, or new ids to all, so the earlier values need not be back. */
+async function undoneChanges(
+  access: Access,
+  { source, ids }: StoreTrace,
+  changed: readonly HarmedRecord[],
+): Promise<string[]> {
+  const watched = new WatchedResource(source, () => false);
+  if (!(await watched.begin(access)) || watched.idPath !== source.idPath) return [];
+  const now = new Map(watched.originals.map((each) => [each.id, each]));
+  if (now.size > 0 && !ids.some((id) => now.has(id))) return [source.resource];
+  const isUndone = ({ id, changes }: HarmedRecord): boolean =>
+    changes!.every(({ path, after }) => {
+      const values = [now.get(id)?.row, now.get(id)?.detail].map((view) => partAt(view, path));
+      const shown = values.filter((value) => value !== undefined);
+      return shown.length > 0 && !shown.some((value) => isSame(value, after));
+    });
+  return changed.filter(isUndone).map(changeKey);
+}
+
+function without(
+  differences: readonly Difference[],
+  isExcused: (change: FieldChange) => boolean,
+): Difference[] {
+  return differences.flatMap(({ original, changes }) => {
+    const rest = changes?.filter((each) => !isExcused(each));
+    return rest?.length === 0 ? [] : [{ original, ...(rest && { changes: rest }) }];
   });
-  return { ...second, differences };
 }
 
-function isAccepted({ resources }: Access, { source }: WatchedResource, { field }: FieldChange): boolean {
-  const accepted = [resources.given[source.resource]?.mayChange || []].flat();
-  return accepted.some((each) => `${field}.`.startsWith(`${each}.`));
-}
-
-/** What an application notes about the user who is working with it, such as a quota or a first post. */
-function isActivity({ rules }: WatchedResource, { field, after, kind }: FieldChange): boolean {
-  return !rules.written.has(field) && (kind === 'echo' || typeof after === 'number' || isTime(after));
-}
-
-function notesOn(access: Access, watched: WatchedResource, { differences, unseen }: Differences): string[] {
-  const { resource } = watched.source;
-  const moved = differences.flatMap(({ original, changes = [] }) =>
-    changes
-      .filter((each) => !isAccepted(access, watched, each))
-      .map(({ field }) => ({ id: original.id, field })),
-  );
-  const shown = (texts: readonly string[]): string => {
-    const distinct = [...new Set(texts)];
-    const first = distinct.slice(0, NOTED_MAX).map((text) => access.resources.session.shown(text));
-    return [...first, ...(distinct.length > NOTED_MAX ? ['…'] : [])].join(', ');
-  };
-  const ids = watched.idPath === undefined ? '' : ` (${shown(moved.map(({ id }) => id))})`;
-  const derived =
-    `${resource}: existing records${ids} have changed in ${shown(moved.map(({ field }) => field))}; ` +
-    'that looks like a value which the server derives; if it is one, list it under "mayChange"';
-  return [
-    ...(unseen > 0 ? [`${resource}: ${unseen} of the existing records could not be read again`] : []),
-    ...(moved.length > 0 ? [derived] : []),
-  ];
+/** A client logs in again after a restart. This shows the fields that a login moves, such as its time. */
+async function logInAgain({ resources: { session, section }, links }: Access): Promise<void> {
+  if (section.login.length > 0) await session.logIn(section, links[0]!.node).catch(() => {});
 }
 
 function harmedRecord(
-  { resources: { session } }: Access,
+  { resources: { session, given } }: Access,
   watched: WatchedResource,
   { original, changes }: Difference,
 ): HarmedRecord {
@@ -194,19 +182,30 @@ function harmedRecord(
     ...(changes && { fields: [...new Set(changes.map(({ field }) => session.shown(field)))] }),
   };
   const shown = [...lines.slice(0, SHOWN_FIELDS_MAX), ...(more > 0 ? [`and ${more} more fields`] : [])];
+  const { example, mayChange: _, ...others } = given[record.resource]!;
+  const entry = `example: ${session.shown(jsonText(example))}${Object.keys(others).length > 0 ? ', …' : ''}`;
   return {
     record,
     resource: record.resource,
+    id: original.id,
+    changes,
+    mayBeDerived: changes?.every((each) => !watched.isWritten(each)) ?? false,
+    given: { entry, mayChange: acceptedFields(given[record.resource]!) },
     text: [`${changeText(record)}; it had:`, ...shown.map((line) => `  ${line}`)].join('\n'),
     content: watched.contentOf(original.row),
   };
 }
 
-function traceOf(watched: WatchedResource, rows: readonly unknown[]): StoreTrace {
+function traceOf(
+  { resources: { marks } }: Access,
+  watched: WatchedResource,
+  rows: readonly unknown[],
+): StoreTrace {
   const values = rows.flatMap((row) => leavesIn(row).map(({ value }) => value));
   return {
     source: { ...watched.source, idPath: watched.idPath, wholeLength: 0 },
-    marked: values.filter((value) => watched.rules.isTagged(value)),
+    marked: values.filter((value) => marks.isTagged(value)),
     contents: rows.map((row) => watched.contentOf(row)),
+    ids: watched.originals.map(({ id }) => id),
   };
 }

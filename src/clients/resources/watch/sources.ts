@@ -3,7 +3,6 @@ import type { ResourceDescription } from '../../../target/resource-description.t
 import type { Step } from '../../protocol.ts';
 import { placeholdersIn } from '../../template.ts';
 import { operationSteps, resourcesNamedBy } from '../descriptions.ts';
-import { leavesIn } from '../learn/json-search.ts';
 import type { ResourceSession } from '../resource-session.ts';
 import type { RecordSource } from './comparison.ts';
 
@@ -20,6 +19,10 @@ export function exampleWithoutParents(resources: ResourceSession, description: D
   return Object.fromEntries(
     Object.entries(description.example).filter(([, value]) => !namesParent(resources, value)),
   );
+}
+
+export function acceptedFields({ mayChange }: Description): readonly string[] {
+  return typeof mayChange === 'object' ? mayChange : [];
 }
 
 /** The source of a description that leaves nothing to learn. Undefined if it has no list of its own. */
@@ -39,15 +42,6 @@ export function describedSource(
     idPath: views?.list?.[id] || id,
     reads: read.length === 0 || namesParent(resources, read) ? [] : [read],
     wholeLength: listLimit,
+    mayChange: acceptedFields(description),
   };
-}
-
-/** The texts that the client sends to log in, among which is the name of its user. */
-export function loginValues({ section, session }: ResourceSession): unknown[] {
-  const sent = [section.given.user, ...section.login.map(({ json, form }) => json ?? form)];
-  return leavesIn(sent).flatMap(({ value }) => {
-    if (typeof value !== 'string') return [];
-    const variable = /^\{(env\.\w+)\}$/.exec(value)?.[1];
-    return [variable === undefined ? value : session.variables(session.nodes[0]!)(variable)];
-  });
 }

@@ -8,7 +8,7 @@ import { dotted, leavesIn, type Path, partAt, ranked } from '../learn/json-searc
 import { isMarkOfAnyRun } from '../marks.ts';
 import { fieldAt } from '../paths.ts';
 import type { RecordSource } from './comparison.ts';
-import { contentOf, type FieldChange, type FieldRules, fieldChanges, hasTag } from './field-changes.ts';
+import { contentOf, type FieldChange, fieldChanges } from './field-changes.ts';
 import { type Access, type Listing, readList, readRecord } from './record-reader.ts';
 
 export interface Original {
@@ -43,7 +43,6 @@ const LOOKUPS_MAX = 200;
 
 export class WatchedResource {
   readonly source: RecordSource;
-  readonly rules: FieldRules;
   originals: readonly Original[] = [];
   /** The list was too long to watch all of its records. */
   isPartial = false;
@@ -51,14 +50,17 @@ export class WatchedResource {
   readonly #restless = new Set<string>();
   /** The fields that a read shows otherwise than the list does. */
   readonly #abridged = new Set<string>();
+  /** The names of the example's fields. */
+  readonly #written: readonly string[];
+  readonly #isTagged: (value: unknown) => boolean;
   #idPath: string | undefined;
   #read: { readonly steps: readonly Step[]; readonly path: Path } | undefined;
   #wholeLength: number;
 
-  constructor(source: RecordSource, isTagged: FieldRules['isTagged']) {
+  constructor(source: RecordSource, isTagged: (value: unknown) => boolean) {
     this.source = source;
-    const written = new Set(leavesIn(source.example).map(({ path }) => fieldName(path)));
-    this.rules = { written, isTagged };
+    this.#written = leavesIn(source.example).map(({ path }) => fieldName(path));
+    this.#isTagged = isTagged;
     this.#wholeLength = source.wholeLength;
   }
 
@@ -84,10 +86,9 @@ export class WatchedResource {
     const now = this.#byId(again);
     this.originals = [...this.#byId(rows)].flatMap(([id, row]) => {
       if (!now.has(id)) return [];
-      this.ignore(fieldChanges(row, now.get(id), this.rules));
+      this.ignore(fieldChanges(row, now.get(id)));
       const detail = this.#read && details.get(id);
-      for (const { field } of detail ? fieldChanges(now.get(id), detail, this.rules) : [])
-        this.#abridged.add(field);
+      for (const { field } of detail ? fieldChanges(now.get(id), detail) : []) this.#abridged.add(field);
       return [{ id, row: now.get(id), detail }];
     });
     this.isPartial = again.length > WATCHED_MAX || !second.isFinished;
@@ -128,9 +129,18 @@ export class WatchedResource {
     return this.#idPath;
   }
 
+  /** Whether the example has the field, which therefore holds what a client wrote. */
+  isWritten({ path }: FieldChange): boolean {
+    return this.#written.some((name) => path.includes(name));
+  }
+
+  #hasTag(data: unknown): boolean {
+    return leavesIn(data).some(({ value }) => this.#isTagged(value));
+  }
+
   #difference(original: Original, row: unknown, detail: unknown): Difference {
     const between = (before: unknown, after: unknown): FieldChange[] =>
-      before && after ? fieldChanges(before, after, this.rules) : [];
+      before && after ? fieldChanges(before, after) : [];
     // Only the fields that the list and a read show alike can be compared across the two.
     const across = between(original.row, row === undefined && !original.detail && detail).filter(
       ({ field, before, after }) => !this.#abridged.has(field) && before !== undefined && after !== undefined,
@@ -141,8 +151,8 @@ export class WatchedResource {
     );
     // A record of the test has taken the id, so the user needs all earlier values.
     const isReplaced =
-      changes.some(({ kind, after }) => kind === 'edit' && hasTag(after, this.rules)) &&
-      [...this.rules.written].every((name) => changes.some(({ field }) => field.split('.').includes(name)));
+      changes.some((each) => this.isWritten(each) && this.#hasTag(each.after)) &&
+      this.#written.every((name) => changes.some(({ path }) => path.includes(name)));
     return isReplaced ? { original } : { original, changes };
   }
 
@@ -161,7 +171,7 @@ export class WatchedResource {
         examples.some(
           (each) =>
             path.includes(fieldName(each.path)) &&
-            (this.rules.isTagged(value) || isMarkOfAnyRun(each.value, value)),
+            (this.#isTagged(value) || isMarkOfAnyRun(each.value, value)),
         ),
       );
     return rows.filter((row) => isObject(row) && !isOfTest(row));
@@ -190,7 +200,7 @@ export class WatchedResource {
   #byId(rows: readonly unknown[]): Map<string, unknown> {
     const byId = new Map<string, unknown>();
     for (const row of rows)
-      if (!byId.has(this.#idOf(row)) || !hasTag(row, this.rules)) byId.set(this.#idOf(row), row);
+      if (!byId.has(this.#idOf(row)) || !this.#hasTag(row)) byId.set(this.#idOf(row), row);
     return byId;
   }
 
@@ -217,7 +227,7 @@ export class WatchedResource {
     for (const row of rows.slice(0, DETAILS_MAX)) {
       const [first, second] = [await this.#readOne(access, row), await this.#readOne(access, row)];
       if (!first || !second) continue;
-      this.ignore(fieldChanges(first, second, this.rules));
+      this.ignore(fieldChanges(first, second));
       details.set(this.#idOf(row), second);
     }
     return details;

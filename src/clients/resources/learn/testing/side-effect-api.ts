@@ -6,6 +6,10 @@ type Row = Record<string, unknown>;
 const EFFECTS = {
   flag: () => ({ isMain: false }),
   bit: () => ({ locked: 1 }),
+  status: () => ({ status: 300 }),
+  extension: () => ({ validUntil: '2050-01-01T00:00:00Z' }),
+  hook: () => ({ hook: '/call?account=bob' }),
+  grant: () => ({ roles: ['reader', 'admin'] }),
   ended: () => ({ endedAt: '2031-01-01T00:00:00Z' }),
   expiry: () => ({ validUntil: '2020-01-01T00:00:00Z' }),
   stock: (row: Row) => ({ stock: Number(row.stock) - 1 }),
@@ -44,7 +48,6 @@ export class SideEffectApi {
   readonly #tables = new Map<string, Row[]>();
   #triggers = 0;
   #serial = 0;
-  #writes = 0;
   #requests = 0;
 
   constructor(changes: Partial<SideEffectStyle> = {}) {
@@ -74,12 +77,21 @@ export class SideEffectApi {
 
   #row(label: unknown): Row {
     const states = { isMain: true, locked: 0, endedAt: null, validUntil: '2040-01-01T00:00:00Z' };
-    return { id: ++this.#serial, label, ...states, stock: 500, city: 'Oslo', body: 'long', views: 0 };
+    const settings = { status: 1, hook: '/call?account=ann', roles: ['reader'] };
+    return {
+      id: ++this.#serial,
+      label,
+      ...states,
+      ...settings,
+      stock: 500,
+      city: 'Oslo',
+      body: 'long',
+      views: 0,
+    };
   }
 
   #afterWrite(method: string, path: string, written: Row): void {
     const { effect, trigger, writer, victim, delay, userRecords, list } = this.#style;
-    this.#writes++;
     if (this.harm !== undefined) return void this.laterWrites++;
     if (effect === 'none' || method !== trigger || path !== writer || this.#triggers++ < delay) return;
     const rows = this.#tables.get(victim)!;
@@ -92,18 +104,17 @@ export class SideEffectApi {
     else Object.assign(row, changes);
   }
 
-  /** Some restless fields move only with writes, which two reads cannot show. */
+  /** Some restless fields move with each request, and the others follow from the test's records. */
   #shown(row: Row, rows: readonly Row[]): Row {
     const { body: _body, views, ...stored } = row;
     if (!this.#style.isRestless) return stored;
+    // The search for the pages of a cut list ends only at a page that repeats the first.
+    const clock = this.#style.list === 'cut' ? 0 : this.#requests;
     return {
       ...stored,
       views,
-      // The search for the pages of a cut list ends only at a page that repeats the first.
-      nonce: this.#style.list === 'cut' ? '' : `n${this.#requests}`,
-      seenAt: new Date(1.9e12 + this.#writes * 1000).toISOString(),
-      age: `${this.#writes} minutes ago`,
-      image: `https://example.com/${row.id}.png?signature=${this.#writes}`,
+      nonce: `n${clock}`,
+      seenAt: new Date(1.9e12 + clock * 1000).toISOString(),
       position: rows.length - 1 - rows.indexOf(row),
       siblings: rows.map(({ id }) => id),
     };
