@@ -4,6 +4,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 
 const CHUNK_BYTES = 2 ** 20;
 const SAMPLE_BYTES = 4096;
+const NEWLINE = 0x0a;
 
 /** Stands for the first `size` bytes of a file. */
 export interface Prefix {
@@ -43,4 +44,10 @@ export function isText(file: string): boolean {
 
 export function startsWith(file: string, prefix: Prefix | undefined): boolean {
   return prefix !== undefined && prefixOf(file, prefix.size)?.digest === prefix.digest;
+}
+
+/** Whether every line of the earlier text is intact. A counter that goes from `1` to `12` has its prefix too. */
+export function hasOnlyGainedLines(file: string, earlier: Buffer): boolean {
+  const digest = createHash('sha1').update(earlier).digest('hex');
+  return earlier.at(-1) === NEWLINE && startsWith(file, { size: earlier.length, digest }) && isText(file);
 }
