@@ -232,7 +232,8 @@ async function checkClient(request: CheckRequest, parts: Parts, record: PassReco
   const failure = (await checkFailures(request.catalog)).get(request.scenario.target);
   if (failure !== undefined)
     request.onNote?.(`the client is not checked, because its own cluster failed: ${failure}`);
-  return misfit;
+  // The check does not read a key before it writes to it, because a cache could keep that result.
+  return (misfit?.showsData && (await misfitIn(request, parts, FIND_DATA))) || misfit;
 }
 
 export function throwIfMisfit({ target, workload }: Parts, misfit: Finding): void {

@@ -25,6 +25,8 @@ export interface Misfit {
   readonly exchanges: readonly { readonly request: string; readonly response: string }[];
   /** The system has data before the first write, so the description may be right. */
   readonly isOldData?: true;
+  /** A read has shown values that writes of the workload can cause, so old data may explain the misfit. */
+  readonly showsData?: boolean;
   /** The name of the resource, for the workload `resources`. */
   readonly resource?: string;
   /** A write of the check may have changed a record of the user, which `problem` names. */

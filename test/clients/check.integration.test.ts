@@ -127,15 +127,18 @@ describe('a broken system is invalid', () => {
   });
 });
 
-it('gives no verdict on a simulated system that starts with data', async () => {
-  const { exitCode, stderr } = await describedUser().run(
-    `test target.yaml -w register --set bug=old ${SHORT}`,
-  );
-  expect(stderr).toMatch(
-    /must start without data, but clients.register.http.read returned 77 before any write/,
-  );
-  expect(exitCode).toBe(254);
-});
+it.each(['register', 'counter'])(
+  'gives no verdict on a simulated %s that starts with data',
+  async (workload) => {
+    const { exitCode, stderr } = await describedUser().run(
+      `test target.yaml -w ${workload} --set bug=old ${SHORT}`,
+    );
+    expect(stderr).toMatch(
+      `must start without data, but clients.${workload}.http.read returned 77 before any write`,
+    );
+    expect(exitCode).toBe(254);
+  },
+);
 
 it('sends no cas if the description has none', async () => {
   const cas = TARGET.slice(TARGET.indexOf('      cas:'), TARGET.indexOf('  set:'));

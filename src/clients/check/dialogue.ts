@@ -184,9 +184,17 @@ export class Dialogue {
     const place = [...(write === undefined ? [] : [write.f]), f]
       .map((each) => this.#placeOf(each))
       .join(' or ');
-    return new Ended(
-      misfitOf(this.session, place, attempts, hint === undefined ? problem : `${problem}; ${hint}`),
+    const misfit = misfitOf(
+      this.session,
+      place,
+      attempts,
+      hint === undefined ? problem : `${problem}; ${hint}`,
     );
+    const isRead = showsWrite && completion.type === 'ok';
+    return new Ended({
+      ...misfit,
+      showsData: isRead && isData(this.session.mapping.workload, resultOf(op, completion)),
+    });
   }
 }
 
