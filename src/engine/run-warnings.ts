@@ -17,15 +17,19 @@ type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 
 /** The warnings of a run that is one of many. Their summary adds those about recoveries and downtime. */
 export function warningsOfSeed(valid: Verdict, run: WarnedRun, warnsOfSchedule = true): Warning[] {
+  const records = run.evidence?.changedRecords;
+  // A soak shows only a seed's first reason, which for a failure is not the one that names the records.
+  const harm = valid === false && records !== undefined ? [warning('changed-records', { records })] : [];
+  return [...harm, ...commonWarnings(valid, run, warnsOfSchedule)];
+}
+
+function commonWarnings(valid: Verdict, run: WarnedRun, warnsOfSchedule: boolean): Warning[] {
   const copies = run.evidence?.userFileCopies;
-  const { changedRecords: records, recordNotes = [] } = run.evidence ?? {};
+  const { recordNotes = [] } = run.evidence ?? {};
   // The notes in a reproduction file describe the system as it was, which may have been fixed since.
-  const { notes: all = [], anomalies = [] } = isShrunk(run.scenario) ? {} : (run.scenario.learning ?? {});
-  // The verdict has the anomalies as reasons.
-  const notes = all.filter((note) => !anomalies.some(({ message }) => message === note));
+  const { notes = [] } = isShrunk(run.scenario) ? {} : (run.scenario.learning ?? {});
   return [
     ...(copies === undefined ? [] : [warning('user-files-changed', { copies })]),
-    ...(valid === false && records !== undefined ? [warning('changed-records', { records })] : []),
     ...egressWarnings(run.evidence?.egress),
     ...undecodedLinkWarnings(valid, run),
     ...[...new Set([...notes, ...recordNotes])].map((subject) => warning('resource-note', { subject })),
@@ -37,9 +41,8 @@ export function warningsOfSeed(valid: Verdict, run: WarnedRun, warnsOfSchedule =
 /** The warnings of a run that stands alone, so that no other seed makes up for what it has left untested. */
 export function warningsOfRun(valid: Verdict, run: WarnedRun): Warning[] {
   const { scenario, history, faults, results } = run;
-  const own = warningsOfSeed(valid, run, faults.length > 0);
-  // A single run shows all of its reasons, and one of them names the changed records.
-  if (valid === false) return own.filter(({ code }) => code !== 'changed-records');
+  const own = commonWarnings(valid, run, faults.length > 0);
+  if (valid === false) return own;
   const alone = [...own, ...singleRunWarnings(results), ...recoveryWarnings(run)];
   // A shrunk run has too little load to show whether the system was up.
   if (faults.length === 0 || history.length === 0 || isShrunk(scenario)) return alone;

@@ -75,9 +75,8 @@ async function withPresentAnomalies(request: LearningRequest, parts: Parts): Pro
   const { resources: _resources, learning, ...scenario } = request.scenario;
   const findings = await findingsOnce({ ...request, scenario }, parts);
   if (findings === undefined || findings.misfits.length > 0) return request.scenario;
-  const earlier = learning!.anomalies!.map(({ message }) => message);
-  const notes = learning!.notes.filter((note) => !earlier.includes(note));
-  return { ...request.scenario, learning: learningOf(learning!.digest, { ...findings, notes }) };
+  const { digest, notes } = learning!;
+  return { ...request.scenario, learning: learningOf(digest, { ...findings, notes }) };
 }
 
 async function findingsOnce(request: LearningRequest, parts: Parts): Promise<ResourceFindings | undefined> {

@@ -51,7 +51,6 @@ export interface Learning {
   readonly learned: LearnedResources;
   /** What a run will not test, and why. */
   readonly notes: readonly string[];
-  /** Each of their messages is among `notes` too. */
   readonly anomalies?: readonly CheckAnomaly[];
 }
 

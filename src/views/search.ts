@@ -42,10 +42,6 @@ export interface InapplicableRecipe {
   readonly reason: string;
 }
 
-export function inapplicableText({ name, reason }: InapplicableRecipe): string {
-  return `${name} does not apply, because ${reason}`;
-}
-
 export interface SearchSummary {
   /** Set if the user has named the recipes. */
   readonly named?: {

@@ -44,6 +44,11 @@ it('a failure keeps the warnings about what the seeds have changed, and drops th
   expect(warningDetails.map(({ code }) => code)).toEqual(['user-files-changed']);
 });
 
+it("drops a seed's warning about a recovery by its code, whatever its wording", () => {
+  const reworded = { code: 'slow-recovery', subject: '', data: {}, message: 'slow' };
+  expect(summarizeSeeds({ valid: true, seeds: seedsWith(typed(reworded)) }).warnings).toEqual([]);
+});
+
 it('warns that a valid soak of services has not tried all recipes', () => {
   const warningsOf = (missingSeeds, valid = true) => {
     const search = { topology: { dependencies: ['db'] }, recipes: [{ name: 'backlog', missingSeeds }] };

@@ -75,10 +75,11 @@ export function summarizeRuns(valid: Verdict, runs: readonly RunResult[]): Seeds
 
 /** The warnings about recoveries are made again from the notes of all seeds. */
 function ownWarnings(seed: Seed): Warning[] {
-  const ofRecovery = new Set(recoveryWarnings(seed).map(({ message }) => message));
-  // A seed that an older release has stored has its connections as data, but its warnings only as text.
-  const warningDetails = seed.warningDetails ?? egressWarnings(seed.egress);
-  return warningsIn({ ...seed, warningDetails }).filter(({ message }) => !ofRecovery.has(message));
+  // A seed that an older release has stored has these facts as data, but its warnings only as text.
+  const warningDetails = seed.warningDetails ?? [...egressWarnings(seed.egress), ...recoveryWarnings(seed)];
+  return warningsIn({ ...seed, warningDetails }).filter(
+    ({ code }) => code !== 'slow-recovery' && code !== 'untested-bound',
+  );
 }
 
 /**

@@ -93,12 +93,13 @@ async function checkExisting(
   on: string | undefined,
   session: Session,
 ): Promise<CommandOutcome> {
-  const { checkTarget, misfitReason } = await import('../init/check-draft.ts');
+  const { checkTarget, misfitReason, notesOf } = await import('../init/check-draft.ts');
   const argument = target?.file ?? compose.map(({ file }) => file).join(COMPOSE_FILE_SEPARATOR);
   const json = { created: [], skipped: [], next: testCommand(argument, on) };
   const findings = await checkTarget(argument, compose.length > 0, on, session);
   if (findings === undefined) return { exitCode: EXIT.unknown, json };
-  const { learned, misfits, notes } = findings;
+  const { learned, misfits } = findings;
+  const notes = notesOf(findings);
   const resources = Object.keys(learned);
   const summary = resources.length > 0 ? resourcesSummary(resources, true) : 'no resource passed the check';
   const failed = misfits.map((each) => ({ name: each.resource ?? 'the client', reason: misfitReason(each) }));

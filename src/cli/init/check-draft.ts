@@ -71,7 +71,12 @@ export async function checkDraft(
         comment: misfit ? misfitReason(misfit) : unfinishedReason(each),
       };
     });
-  return { kept, rejected, notes: findings.notes };
+  return { kept, rejected, notes: notesOf(findings) };
+}
+
+/** No run follows that would report the anomalies. */
+export function notesOf({ notes, anomalies = [] }: ResourceFindings): string[] {
+  return [...notes, ...anomalies.map(({ message }) => message)];
 }
 
 /** Checks the resources of the user's own files. Resolves to undefined after an interruption. */

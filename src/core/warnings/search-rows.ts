@@ -2,6 +2,10 @@
 import { counted, grouped } from '../wording.ts';
 import type { About, WarningRows } from './row.ts';
 
+export function inapplicableText({ name, reason }: { name: string; reason: string }): string {
+  return `${name} does not apply, because ${reason}`;
+}
+
 export const SEARCH_WARNINGS = {
   // The console has it in the headline of the soak.
   'little-tested': {
@@ -15,7 +19,7 @@ export const SEARCH_WARNINGS = {
   },
   'recipe-inapplicable': {
     text: ({ subject, reason }: About & { reason: string }) =>
-      `the recipe ${subject} does not apply, because ${reason}`,
+      `the recipe ${inapplicableText({ name: subject, reason })}`,
   },
   // A checker's advice applies to the command of one seed, because options of the load rule out the recipe.
   'recipe-missed-purpose': {

@@ -20,16 +20,16 @@ import type { NodeFacts } from '../../core/node-facts.ts';
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { NS_PER_MS } from '../../core/time.ts';
+import { inapplicableText } from '../../core/warnings/search-rows.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
 import { clientNodesOf, layoutOf, reportsLeader } from '../../target/server-target.ts';
-import {
-  type InapplicableRecipe,
-  inapplicableText,
-  type MissedPurpose,
-  type RecipeCoverage,
-  type SearchSummary,
-  type Topology,
+import type {
+  InapplicableRecipe,
+  MissedPurpose,
+  RecipeCoverage,
+  SearchSummary,
+  Topology,
 } from '../../views/search.ts';
 import { isVoidBurst, type SeedResult } from '../../views/seed.ts';
 import { WAIT } from '../pool/batch.ts';

@@ -19,7 +19,8 @@ async function learnedFrom({ style, given, intercept }) {
   const result = await checked(resources, (request) => intercept?.(request, pass) ?? pass(request));
   expect(api.harm).toEqual([]);
   expect(overreach(result.learned, resources)).toBeUndefined();
-  return { ...result, facts: result.learned[PATH], notes: result.notes.join('\n') };
+  const notes = [...result.notes, ...(result.anomalies ?? []).map(({ message }) => message)];
+  return { ...result, facts: result.learned[PATH], notes: notes.join('\n') };
 }
 
 const isList = ({ method, url }) => method === 'GET' && url.pathname === PATH;

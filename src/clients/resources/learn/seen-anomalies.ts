@@ -28,7 +28,6 @@ export class SeenAnomalies {
     if (this.#firstByType.has(type) || sent.some(({ isUnpolled }) => isUnpolled)) return;
     const { problem: text, exchanges } = lab.shown(problem, sent);
     this.#firstByType.set(type, { type, message: `${lab.name}: ${text}`, exchanges });
-    lab.note(text);
   }
 
   /** Like `add`, for an anomaly that an outdated response to a read or a list would explain. */
