@@ -1,6 +1,6 @@
 /** The check of a description blames the mapping for its mistakes, and leaves bugs to the real run. */
-import { readdirSync } from 'node:fs';
-import { describe, expect, it, vi } from 'vitest';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
@@ -139,6 +139,18 @@ it.each(['register', 'counter'])(
     expect(exitCode).toBe(254);
   },
 );
+
+it("says that the simulator hides the host's /tmp, if a node has missed a file there", async () => {
+  const hidden = mkdtempSync('/tmp/hidden-');
+  onTestFinished(() => rmSync(hidden, { recursive: true }));
+  const user = describedUser();
+  user.write(
+    'service.mjs',
+    `import fs from 'node:fs'; fs.existsSync('${hidden}-not'); fs.readdirSync('${hidden}');`,
+  );
+  const { reasons } = await user.runJson(`test target.yaml ${SHORT}`);
+  expect(reasons[0]).toContain(`the simulator hides the host's /tmp, so it lacks ${hidden};`);
+});
 
 it('sends no cas if the description has none', async () => {
   const cas = TARGET.slice(TARGET.indexOf('      cas:'), TARGET.indexOf('  set:'));

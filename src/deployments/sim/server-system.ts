@@ -43,7 +43,7 @@ import { simConnectionFaults, simDnsFaults, simProxyFaults } from './faults/conn
 import { diskReachResult } from './faults/disk-reach.ts';
 import { SimStepFaults } from './faults/step-faults.ts';
 import { GapGuard } from './guards/gap-guard.ts';
-import { type GapContext, gapHint } from './guards/gap-hint.ts';
+import { type GapContext, gapHint, hiddenTmpHint } from './guards/gap-hint.ts';
 import { simNodeExec } from './node-exec.ts';
 import type { NodeSet, NodeSetParts, SimNode } from './node-set.ts';
 import { logOutput } from './program-output.ts';
@@ -207,7 +207,9 @@ export class ServerSystem implements SimSystem {
 
   #gapHint(nodes: readonly NodeId[]): string | undefined {
     const machines = nodes.map((node) => this.#world.machine(node));
-    return gapHint(this.#launcher, machines, this.#world, this.#gapContext);
+    const missed = this.#world.isFaultFree ? this.#kernel.files.missedInTmp() : [];
+    const hints = [hiddenTmpHint(missed), gapHint(this.#launcher, machines, this.#world, this.#gapContext)];
+    return hints.filter(Boolean).join('; ') || undefined;
   }
 
   /**
@@ -313,7 +315,9 @@ export class ServerSystem implements SimSystem {
         throw new FaultlineError(error.code, withInstallAdvice(toInstall, error.message), error);
       if (error instanceof StartError) {
         const problem = this.#servers.get(error.node)?.exitProblem?.();
-        if (problem !== undefined) throw error.explain(problem);
+        error.explain(problem);
+        // The program that was not found may be in the host's /tmp.
+        if (problem !== undefined && this.#kernel.files.missedInTmp().length === 0) throw error;
       }
       const exited = this.#world.exits.map(({ node }) => node);
       const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);

@@ -33,6 +33,13 @@ export function gapHint(
   return `the simulator ${what}; ${crossCheckAdvice(crossCheckOn)}`;
 }
 
+/** Undefined if no program has missed a file of the host's `/tmp`. */
+export function hiddenTmpHint(missed: readonly string[]): string | undefined {
+  if (missed.length === 0) return undefined;
+  const paths = missed.slice(-LISTED_MAX).join(', ');
+  return `the simulator hides the host's /tmp, so it lacks ${paths}; move that into the target's directory, or out of /tmp`;
+}
+
 export function crossCheckAdvice(deployment: string): string {
   return `to rule it out as the cause, cross-check with --on ${deployment}`;
 }

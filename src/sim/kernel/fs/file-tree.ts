@@ -133,6 +133,8 @@ export class FileTree {
   readonly #mounts = new Map<Entry, Volume>();
   readonly #backings = new Map<Directory, Backing>();
   readonly #visible = new Map<string, Set<string>>();
+  /** The names that programs have not found in `/tmp`, each with the directory that it was missing from. */
+  readonly #maskedLookups = new Map<string, Directory>();
   readonly #attributes = new WeakMap<Entry, Attributes>();
   readonly #watchers = new WeakMap<Entry, Set<Watcher>>();
   /** Null under the former rules of the disk, which sorted a listing. */
@@ -232,6 +234,16 @@ export class FileTree {
     }
   }
 
+  /** The entries of the real `/tmp` that programs have looked for in vain, and have not created since. */
+  missedInTmp(): string[] {
+    return [...this.#maskedLookups]
+      .filter(
+        ([name, directory]) => !this.#backings.get(directory)!.seen.has(name) && !directory.entries.has(name),
+      )
+      .map(([name]) => `${TMP_DIRECTORY}/${name}`)
+      .filter((path) => this.#lower.entry(path) !== undefined);
+  }
+
   attributes(entry: Entry): Attributes {
     let attributes = this.#attributes.get(entry);
     if (attributes === undefined) {
@@ -318,8 +330,11 @@ export class FileTree {
 
   #copyIn(directory: Directory, name: string): Entry | undefined {
     const backing = this.#backings.get(directory);
-    if (backing === undefined || backing.seen.has(name) || backing.visible?.has(name) === false)
+    if (backing === undefined || backing.seen.has(name)) return undefined;
+    if (backing.visible?.has(name) === false) {
+      if (backing.path === TMP_DIRECTORY) this.#maskedLookups.set(name, directory);
       return undefined;
+    }
     backing.seen.add(name);
     const path = backing.path === '/' ? `/${name}` : `${backing.path}/${name}`;
     const { origin } = backing;
