@@ -24,12 +24,12 @@ it('fails if and only if a write has changed an existing record, and names what 
     const { problem, mayHaveOverwritten } = await checkOf(api);
     if (style.effect === 'none') return void expect(problem).toBeUndefined();
     const [[field, value]] = Object.entries(api.harm.values);
-    const change = style.effect === 'purge' ? 'is gone' : `has changed in ${field};`;
+    const change = style.effect === 'purge' ? 'is gone' : `has changed in ${field}`;
     expect(mayHaveOverwritten).toBe(true);
     expect(problem).toContain(`the record ${api.harm.id} of ${style.victim} ${change}`);
     expect(problem).toContain(`"${field}": ${JSON.stringify(value)}`);
-    // A purge also moves the positions of the other records.
-    if (style.effect !== 'purge') expect(problem.match(/^the record/gm)).toHaveLength(1);
+    // Harm that rules out the deletes also leaves the derived fields of the other records changed.
+    if (!style.isRestless) expect(problem.match(/^the record/gm)).toHaveLength(1);
   });
   await fc.assert(property, { numRuns: scaled(30, 600), endOnFailure: true });
 });
