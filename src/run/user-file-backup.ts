@@ -120,7 +120,7 @@ export class UserFileBackup {
     return this.#earlier.copyDirectory;
   }
 
-  /** Whether the file has a copy, and may be a tool's cache or a log, so that its change need not stop a run. */
+  /** A change need not stop a run if the file has a copy, and may be a tool's cache or a log. */
   isHarmless(file: string): boolean {
     const isHidden = this.#listing.isHidden(file.replace(WAL_SUFFIX, ''));
     return isHidden

@@ -46,7 +46,7 @@ export function startsWith(file: string, prefix: Prefix | undefined): boolean {
   return prefix !== undefined && prefixOf(file, prefix.size)?.digest === prefix.digest;
 }
 
-/** Whether every line of the earlier text is intact. A counter that goes from `1` to `12` has its prefix too. */
+/** Whether each earlier line is intact. A mere prefix also survives when a counter goes from 1 to 12. */
 export function hasOnlyGainedLines(file: string, earlier: Buffer): boolean {
   const digest = createHash('sha1').update(earlier).digest('hex');
   return earlier.at(-1) === NEWLINE && startsWith(file, { size: earlier.length, digest }) && isText(file);

@@ -58,7 +58,7 @@ export interface Comparison {
 
 /** What a new cluster shows of the harm. */
 export interface Renewal {
-  /** The resources that each cluster recreates, and the `content` or `changeKey` of each record that is back. */
+  /** The resources that each cluster recreates, and the `content` or `changeKey` of restored records. */
   readonly renewed: readonly string[];
   /** The resources that still have the records of the test. */
   readonly lasting: readonly string[];
