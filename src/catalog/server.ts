@@ -122,7 +122,7 @@ export const COMMON_FIELDS = {
   clientRole: v.optional(text),
   setUp: v.optional(fn),
   role: v.optional(fn),
-  cluster: CLUSTER,
+  cluster: v.optional(CLUSTER),
   readClock: v.optional(fn),
   invariants: v.optional(fn),
   ...RECOVERY_FIELDS,
