@@ -90,6 +90,7 @@ export default plugin;
 interface Group {
   /** The text of the first one. */
   readonly message: string;
+  readonly code: string | undefined;
   readonly isUnexpected: boolean;
   readonly fs: string[];
   count: number;
@@ -151,7 +152,7 @@ function add(groups: Map<string, Group>, history: History, invocation: number): 
   const isUnexpected =
     code === undefined || UNEXPECTED_CODES.includes(code) || !Object.hasOwn(OPERATION_ERRORS, code);
   const name = `${code} ${errorTemplate(message)}`;
-  const group = groups.get(name) ?? { message, isUnexpected, fs: [], count: 0, ops: [] };
+  const group = groups.get(name) ?? { message, code, isUnexpected, fs: [], count: 0, ops: [] };
   groups.set(name, group);
   group.count++;
   if (!group.fs.includes(history.fAt(invocation))) group.fs.push(history.fAt(invocation));
@@ -183,7 +184,8 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
     stats,
   };
   const hasTestedLittle = isTolerated && errors > Math.max(TOLERATED.count, operations / 2);
-  const warnings = hasTestedLittle ? [warning('mostly-errors')] : [];
+  const isMisdirected = total(groups.filter(({ code }) => code === 'not-leader')) > errors / 2;
+  const warnings = hasTestedLittle ? [warning(isMisdirected ? 'mostly-not-leader' : 'mostly-errors')] : [];
   if (isTolerated && unexpected > 0) {
     // Without their ids, the warnings of a soak's seeds merge.
     const subject = errorTemplate(unexpectedGroups[0]!.message);

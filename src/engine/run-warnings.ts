@@ -30,6 +30,7 @@ function commonWarnings(valid: Verdict, run: WarnedRun, warnsOfSchedule: boolean
   const { notes = [] } = isShrunk(run.scenario) ? {} : (run.scenario.learning ?? {});
   return [
     ...(copies === undefined ? [] : [warning('user-files-changed', { copies })]),
+    ...(run.evidence?.blindSelectors ?? []).map((subject) => warning('leader-unknown', { subject })),
     ...egressWarnings(run.evidence?.egress),
     ...undecodedLinkWarnings(valid, run),
     ...[...new Set([...notes, ...recordNotes])].map((subject) => warning('resource-note', { subject })),

@@ -294,6 +294,7 @@ const evidence = v.object({
   nemeses: v.optional(v.array(v.string())),
   logLines: integerFrom(0),
   isExternal: v.boolean(),
+  blindSelectors: v.optional(strings),
   notReady: v.optional(string),
   interrupted: v.optional(v.literal(true)),
   isAborted: v.optional(v.literal(true)),

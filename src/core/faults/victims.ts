@@ -15,6 +15,15 @@ export const VICTIMS: Readonly<Record<string, string>> = Object.freeze({
   followers: 'every node that is not the leader',
 });
 
+/** The selectors and partition shapes that choose by leadership. */
+export const ROLE_SELECTORS: readonly string[] = [
+  'leader',
+  'primaries',
+  'follower',
+  'followers',
+  'succession',
+];
+
 /** The roles that targets report for a leader. */
 const LEADER_ROLES: readonly string[] = [
   'leader',
@@ -27,6 +36,11 @@ const LEADER_ROLES: readonly string[] = [
 
 function leads(node: NodeView): boolean {
   return LEADER_ROLES.includes(node.role);
+}
+
+/** A node without a known role may be the leader, or no replica at all. */
+function follows(node: NodeView): boolean {
+  return node.role !== 'unknown' && !leads(node);
 }
 
 /** Whether the node is up and claims to be the leader. */
@@ -108,9 +122,11 @@ function select(
     case 'primaries':
       return up.filter(leads);
     case 'follower':
-      return up.filter((node) => !leads(node)).slice(0, 1);
-    case 'followers':
-      return up.filter((node) => !leads(node));
+    case 'followers': {
+      const known = up.filter(follows);
+      if (known.length === 0) return up.filter((node) => !leads(node)).slice(0, 1);
+      return selector === 'follower' ? known.slice(0, 1) : known;
+    }
     default:
       return up.slice(0, 1);
   }

@@ -19,6 +19,8 @@ export interface RunEvidence {
   readonly accesses?: Accesses;
   /** The notation that the workload has declared for its operations. */
   readonly notation?: string;
+  /** The selectors of the scenario that chose at random, because the target cannot tell its leader. */
+  readonly blindSelectors?: readonly string[];
   /** Why the system did not start. */
   readonly notReady?: string;
   /** The user ended the run early. */

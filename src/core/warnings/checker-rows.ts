@@ -13,6 +13,11 @@ export const CHECKER_WARNINGS = {
       'most operations ended with an error although no fault was active, so little was tested; ' +
       'if the system is slow to start, pass --load-delay, and otherwise lower --rate',
   },
+  'mostly-not-leader': {
+    text: () =>
+      'most operations went to a node that does not lead, and were rejected, so little was tested; ' +
+      'declare "leader" and "followLeader: true", as docs/reference/clusters.md describes',
+  },
   'unexpected-errors': {
     text: ({ subject, count, scope }: About & { count: number; scope: string }) =>
       `${count} of ${scope} ended with an unexpected error, most often: ${subject}; ` +

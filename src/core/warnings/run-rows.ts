@@ -22,6 +22,12 @@ export interface DowntimeAdvice {
 }
 
 export const RUN_WARNINGS = {
+  'leader-unknown': {
+    accompaniesFailure: true,
+    text: ({ subject }: About) =>
+      `the selector "${subject}" chose a random node, because the target does not say how to find its leader; ` +
+      'declare "leader", as docs/reference/clusters.md describes',
+  },
   'user-files-changed': {
     accompaniesFailure: true,
     text: ({ copies }: { copies: string | null }) =>

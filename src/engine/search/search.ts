@@ -14,6 +14,7 @@
  * Some seeds are *branches*. A branch repeats an earlier run up to a rare state, which the `Corpus` selects,
  * and continues from there with new random choices.
  */
+
 import type { Capability } from '../../core/cluster.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
@@ -22,6 +23,7 @@ import type { Scenario } from '../../core/scenario.ts';
 import { NS_PER_MS } from '../../core/time.ts';
 import { inapplicableText } from '../../core/warnings/search-rows.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
+import { clusterOf, membersOf } from '../../target/cluster-declaration.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
 import { clientNodesOf, layoutOf, reportsLeader } from '../../target/server-target.ts';
 import type {
@@ -288,8 +290,14 @@ export class Search {
 
 function declaredNodes(target: LoadedTarget, count: number): DeclaredNodes | undefined {
   if (!isServer(target)) return undefined;
-  const nodes = layoutOf(target, count).map(({ id }) => id);
-  return { nodes, clientNodes: clientNodesOf(target, count), reportsLeader: reportsLeader(target) };
+  const layout = layoutOf(target, count);
+  const members = clusterOf(target) ? membersOf(target, layout).map(({ id }) => id) : [];
+  return {
+    nodes: layout.map(({ id }) => id),
+    clientNodes: clientNodesOf(target, count),
+    reportsLeader: reportsLeader(target),
+    ...(members.length > 1 && { members }),
+  };
 }
 
 export function branchOf(input: ScenarioInput, parent: Scenario, fork: Fork): SeedSpec {

@@ -10,17 +10,19 @@ import type { Call, Topology } from '../../views/search.ts';
 export interface DeclaredNodes {
   readonly nodes: readonly NodeId[];
   readonly clientNodes: readonly NodeId[];
-  /** The target has a `role` function. */
+  /** The target says how to find its leader. */
   readonly reportsLeader: boolean;
+  /** The members of its cluster, if it declares one. They are replicas, whatever their traffic shows. */
+  readonly members?: readonly NodeId[] | undefined;
 }
 
 /** Stands in until a seed has shown the traffic. The client-facing nodes are taken to call all others. */
-export function assumedTopology({ nodes, clientNodes, reportsLeader }: DeclaredNodes): Topology {
+export function assumedTopology({ nodes, clientNodes, reportsLeader, members }: DeclaredNodes): Topology {
   const behind = nodes.filter((node) => !clientNodes.includes(node));
   const isReplicated = nodes.length > 1 && (behind.length === 0 || reportsLeader);
   return {
     calls: [],
-    replicas: isReplicated ? nodes : [],
+    replicas: members ?? (isReplicated ? nodes : []),
     dependencies: behind,
     stores: behind.length > 0 ? behind : nodes,
     workers: [],
@@ -46,7 +48,8 @@ export function observedTopology(facts: readonly NodeFacts[], declared: Declared
   const isCaller = ({ id }: NodeFacts): boolean => requests.some(([caller]) => caller === id);
   const group = (isMember: (node: NodeFacts) => boolean): NodeId[] =>
     facts.filter((node) => !node.isSpared && isMember(node)).map(({ id }) => id);
-  const replicas = (replication.length === 0 && declared.reportsLeader ? calls : replication).flat();
+  const replicas =
+    declared.members ?? (replication.length === 0 && declared.reportsLeader ? calls : replication).flat();
   return {
     calls: requests.filter((call) => call.every((node) => !nodes.get(node)!.isSpared)),
     replicas: group(({ id }) => replicas.includes(id)),

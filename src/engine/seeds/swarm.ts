@@ -7,9 +7,11 @@ import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { ROLE_SELECTORS } from '../../core/faults/victims.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
+import { isLeaderUnknown } from '../../run/blind-selectors.ts';
 import { nemesisNames } from '../../run/resolve/resolve-faults.ts';
 import { defaultDeploymentOf, resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { isProject, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
@@ -117,12 +119,16 @@ async function narrowed(
   const nemeses = chosen?.map(({ name }) => name).sort() ?? scenario.nemeses;
   if (input.nemesisTargets !== undefined || random.chance(0.3)) return { ...scenario, nemeses };
   const plugins = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
+  const { plugin: tested } = await catalog.target(scenario.target);
+  const isBlind = (target: string): boolean => isLeaderUnknown(tested) && ROLE_SELECTORS.includes(target);
   const victims = plugins.flatMap(({ plugin }) => {
     const { targets, optInTargets = [], targetNodesMin = {} } = plugin;
     const candidates = Object.keys(targets).filter(
       (target) => !optInTargets.includes(target) && scenario.nodes >= (targetNodesMin[target] ?? 0),
     );
-    return some(candidates, random, 2);
+    return some(candidates, random, 2).map((target) =>
+      isBlind(target) && 'one' in targets ? 'one' : target,
+    );
   });
   return { ...scenario, nemeses, nemesisTargets: [...new Set(victims)].sort() };
 }

@@ -10,6 +10,7 @@ import type { Counts } from '../../core/verdict/run-result.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { noteInput } from '../../input-files.ts';
 import { countOutcomes } from '../analysis.ts';
+import { blindSelectors } from '../blind-selectors.ts';
 import { recordEvidence } from '../changed-records.ts';
 import { checkersOf } from '../checkers.ts';
 import { loadChecks } from '../checks.ts';
@@ -86,6 +87,7 @@ function runEvidence(system: System, { load, end }: Round): RunEvidence {
     nemeses: testedNemeses(system),
     accesses: history.accesses,
     ...(history.notation !== undefined && { notation: history.notation }),
+    ...withoutEmptyFields({ blindSelectors: blindSelectors(system.scenario, system.parts) }),
     ...(incomplete !== undefined && { incomplete }),
     ...gaps,
     ...(signal?.aborted && { interrupted: true }),
@@ -93,7 +95,7 @@ function runEvidence(system: System, { load, end }: Round): RunEvidence {
   };
 }
 
-function withoutEmptyFields(stored: NonNullable<ClusterEvidence['stored']>): Partial<RunEvidence> {
+function withoutEmptyFields(stored: Partial<Record<keyof RunEvidence, unknown>>): Partial<RunEvidence> {
   const isEmpty = (value: unknown): boolean =>
     value === undefined || (Array.isArray(value) && value.length === 0);
   return Object.fromEntries(Object.entries(stored).filter(([, value]) => !isEmpty(value)));
