@@ -7,6 +7,7 @@ import { withInstallAdvice } from '../core/install-advice.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
+import { clusterOf, hasCommand } from '../target/cluster-declaration.ts';
 import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 
 export interface TargetDeployment {
@@ -80,6 +81,7 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
       `"${target.name}" needs a root file system for each node (privateRoot), but the deployment "${deployment.name}" ` +
         'would let its nodes write to that of a real machine; use --on sim or --on docker',
     );
+  checkClusterCommands(target, deployment);
   const reason = deployment.whyNotServer?.(target);
   if (reason === undefined && deployment.serverCapabilities !== undefined) return;
   const problem = deployment.commandProblem?.(target);
@@ -94,6 +96,19 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
       : ['a real server', target.privateRoot === true ? 'docker' : 'local'];
   const message = `"${target.name}" is ${what}, which the deployment "${deployment.name}" cannot run${why}; use --on ${other}`;
   throw new BadInputError('no-capability', message);
+}
+
+/** Every run executes these fields of a declaration. The others are capabilities of their nemeses. */
+function checkClusterCommands(target: LoadedTarget, { name, serverCapabilities }: Deployment): void {
+  const { leader, init, join } = clusterOf(target) ?? {};
+  const fields = Object.entries({ leader, init, join: init && join });
+  const [field] = fields.find(([, steps]) => hasCommand(steps)) ?? [];
+  if (field === undefined || serverCapabilities?.includes('node.exec') !== false) return;
+  throw new BadInputError(
+    'no-capability',
+    `"${field}" of "${target.name}" is a command, and the deployment "${name}" cannot run commands on nodes; ` +
+      'describe it as a request, or use another deployment',
+  );
 }
 
 /** The deployment must be able to run the target. */

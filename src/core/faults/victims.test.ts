@@ -20,3 +20,12 @@ it.each([
   const nodes = [0, 1, 2, 3, 4].map((i) => ({ id: `n${i}`, state: 'up', role: '', isSpared: i >= eligible }));
   expect(minorityOf({ nodes })).toBe(size);
 });
+
+it('never takes a node without a role for a follower', () => {
+  const random = new KeyedRandom(1, 'victims').at(0);
+  const select = (...roles) =>
+    victims('followers', { nodes: roles.map((role, i) => ({ id: `n${i + 1}`, state: 'up', role })) }, random);
+  expect(select('unknown', 'unknown', 'unknown')).toHaveLength(1);
+  expect(select('unknown', 'leader', 'follower')).toEqual(['n3']);
+  expect(select('leader', 'unknown')).toEqual(['n2']);
+});

@@ -1,4 +1,7 @@
-/** Brings a declared cluster from started nodes to an elected leader, before `setUp` and the load. */
+/**
+ * Brings a declared cluster from started nodes to an elected leader, before the load. Each function throws a
+ * `BadInputError` with the response that did not fit, and returns early if it is abandoned.
+ */
 import { BadInputError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ClusterSteps } from '../../target/cluster-declaration.ts';
@@ -16,12 +19,7 @@ type Limits = Pick<Polling, 'timeoutS' | 'clock' | 'isAbandoned'>;
 /** Resolves to what is wrong, if anything, and says whether the system has rejected the attempt. */
 type Attempt = () => Promise<{ readonly problem: string; readonly isRejected: boolean } | undefined>;
 
-/** Throws a `BadInputError` with the response that did not fit. Returns early if it is abandoned. */
-export async function formCluster(
-  cluster: DeclaredCluster,
-  probe: LeaderProbe | undefined,
-  limits: Limits,
-): Promise<void> {
+export async function initialize(cluster: DeclaredCluster, limits: Limits): Promise<void> {
   const { init, join } = cluster.declaration;
   const [first, ...others] = cluster.members as [NodeId, ...NodeId[]];
   const runSteps = async (
@@ -43,7 +41,9 @@ export async function formCluster(
   if (init !== undefined) await runSteps('init', init, first, []);
   if (init !== undefined && join !== undefined)
     for (const [i, node] of others.entries()) await runSteps('join', join, node, others.slice(i));
-  if (probe === undefined) return;
+}
+
+export async function awaitLeader(probe: LeaderProbe, limits: Limits): Promise<void> {
   const findLeader: Attempt = async () => {
     const problem = probe.problem();
     if (problem === undefined) return undefined;

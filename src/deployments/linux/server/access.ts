@@ -23,7 +23,7 @@ import {
   type SessionOptions,
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
-import { formCluster } from '../../server/cluster-formation.ts';
+import { awaitLeader, initialize } from '../../server/cluster-formation.ts';
 import { DeclaredCluster } from '../../server/declared-cluster.ts';
 import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
 import { logTail, retainLine } from '../../server/exit-reason.ts';
@@ -176,9 +176,11 @@ export class ServerAccess {
     const { target, nodes, workload } = this.#options;
     this.#leaderProbe?.start(nodes);
     const isAbandoned = (): boolean => this.#isClosed || this.#options.exits().length > 0;
-    if (this.cluster)
-      await formCluster(this.cluster, this.#leaderProbe, { timeoutS, clock: this.#clock, isAbandoned });
+    const limits = { timeoutS, clock: this.#clock, isAbandoned };
+    if (this.cluster !== undefined) await initialize(this.cluster, limits);
+    // A module's `setUp` may create what has the leader, such as a stream.
     await this.#runSetUp('setUp', () => target.setUp?.(nodes));
+    if (this.#leaderProbe !== undefined) await awaitLeader(this.#leaderProbe, limits);
     let misfit: Misfit | undefined;
     if (this.#session !== undefined)
       await this.#runSetUp(
