@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { messageOf } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
-import { hasOnlyGainedLines } from '../deployments/user-files/file-prefix.ts';
 import { commonPath, realPath } from '../deployments/user-files/user-files.ts';
 
 const MIB = 2 ** 20;
@@ -35,8 +34,7 @@ export class EarlierContents {
   readonly #places = new Map<string, string>();
   /** The content of each file that is still to be saved, or the reason why it is missing. */
   readonly #contents = new Map<string, Content | string>();
-  /** The content of each file that has its copy. */
-  readonly #saved = new Map<string, Buffer>();
+  readonly #saved = new Set<string>();
   #copyDirectory: string | undefined;
   #isIncomplete = false;
   #list: string | undefined;
@@ -57,12 +55,6 @@ export class EarlierContents {
 
   hasCopy(file: string): boolean {
     return this.#saved.has(this.#placeOf(file));
-  }
-
-  /** False unless the file has a copy. */
-  hasOnlyGainedLines(file: string): boolean {
-    const earlier = this.#saved.get(this.#placeOf(file));
-    return earlier !== undefined && hasOnlyGainedLines(file, earlier);
   }
 
   #placeOf(file: string): string {
@@ -131,7 +123,7 @@ export class EarlierContents {
    * among the copies, because the user copies all of those back.
    */
   #listNewFiles(newFiles: readonly string[]): void {
-    const directories = new Set([...this.#saved.keys()].map((file) => path.dirname(file)));
+    const directories = new Set([...this.#saved].map((file) => path.dirname(file)));
     const places = newFiles.map((file) => path.join(realPath(path.dirname(file)), path.basename(file)));
     const files = [...new Set(places)].filter((file) => directories.has(path.dirname(file)));
     if (files.length === 0 && this.#list === undefined) return;
@@ -154,7 +146,7 @@ export class EarlierContents {
     const copy = path.join(this.#copyDirectory, path.relative(this.#directory, file));
     mkdirSync(path.dirname(copy), { recursive: true });
     writeFileSync(copy, content.bytes, { mode: content.mode });
-    this.#saved.set(file, content.bytes);
+    this.#saved.add(file);
     return copy;
   }
 }

@@ -120,12 +120,8 @@ export class UserFileBackup {
     return this.#earlier.copyDirectory;
   }
 
-  /** A change need not stop a run if the file has a copy, and may be a tool's cache or a log. */
-  isHarmless(file: string): boolean {
-    const isHidden = this.#listing.isHidden(file.replace(WAL_SUFFIX, ''));
-    return isHidden
-      ? this.#earlier.hasCopy(file.replace(WAL_SUFFIX, ''))
-      : this.#earlier.hasOnlyGainedLines(file);
+  hasCopy(file: string): boolean {
+    return this.#earlier.hasCopy(file);
   }
 
   /** Saves nothing while only logs have grown, because those have lost nothing. */
@@ -183,14 +179,11 @@ export class UserFileBackup {
     if (files.length === 0) return copies;
     const data = files.filter((file) => this.files.matters(file));
     const storeAdvice = this.needsEmptyStore ? ['Keep test data in {data}.', ...IF_NO_STORE] : [IF_HARMLESS];
-    const mayBeLog = (file: string): boolean =>
-      this.files.isLogOrCache(file) || this.#earlier.hasOnlyGainedLines(file);
-    const advice = data.every(mayBeLog) ? [IF_LOG] : storeAdvice;
+    const advice = data.every((file) => this.files.isLogOrCache(file)) ? [IF_LOG] : storeAdvice;
     // A store that only appends, such as an append-only file under logs/, looks like a log.
     const grown = data.flatMap((file) => {
-      if (this.#earlier.hasOnlyGainedLines(file)) return `${shownPaths([file])} has only gained lines`;
       const prefix = this.#prefixes.get(file);
-      if (!prefix?.size || this.#earlier.hasCopy(file) || !startsWith(file, prefix)) return [];
+      if (!prefix?.size || this.hasCopy(file) || !startsWith(file, prefix)) return [];
       return `${shownPaths([file])} has only grown, so it has no copy: its first ${prefix.size} bytes are its earlier content`;
     });
     return [

@@ -201,22 +201,6 @@ it('saves a log that a later run overwrites, and never one that only grows, howe
   expect(copiesIn(await told(() => write(['a.log'], ''), backup))).toEqual(['old']);
 });
 
-it('does not stop for a file of any name that has only gained lines, and saves it', async () => {
-  write(['requests.txt'], 'old\n');
-  const text = await toldAfterCheck({ request: () => write(['requests.txt'], 'old\nnew\n') });
-  expect(text).toMatch(/^\S*requests\.txt changed.*for a log.*has only gained lines/s);
-  expect(copiesIn(text)).toEqual(['old\n']);
-});
-
-it.each([
-  ['a longer last line', '1', '12'],
-  ['a changed line', 'old\n', 'olD\nnew\n'],
-  ['binary content', '\0old\n', '\0old\nnew\n'],
-])('stops for a file that has grown, but has %s', async (_, before, after) => {
-  write(['store'], before);
-  expect(await toldAfterCheck({ request: () => write(['store'], after) })).toMatch(/^STOP/);
-});
-
 it('says nothing about a stored run', async () => {
   const run = '20200101T000000.000Z-a';
   const store = () => {

@@ -3,7 +3,7 @@
  * first request that changes one of the user's files, and existing tests stop after their first execution.
  *
  * A hidden file may be data (`.data/db.json`) or a tool's cache (`.eslintcache`). Its change stops the run
- * only if no copy can be saved. The same holds for a text file that has only gained lines, as a log does.
+ * only if no copy can be saved.
  */
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
@@ -70,17 +70,17 @@ export class UserFileGuard {
     for (const file of [...databases, ...this.#successors]) this.#versions.set(file, fileVersion(file));
   }
 
-  /** Throws `UserFileChanged` if a guarded file has changed, unless that is harmless. */
+  /** Throws `UserFileChanged` if a guarded file has changed, unless it is hidden and has a copy. */
   check(stage: Stage): void {
     if (this.#stop !== undefined) throw this.#stop;
     const changed = [...this.#versions]
       .filter(([file, version]) => fileVersion(file) !== version)
-      .map(([file]) => file);
-    const isHarmless = (file: string): boolean => this.#backup.isHarmless(file);
+      .map(([file]) => file.replace(WAL_SUFFIX, ''));
+    const isHarmless = (file: string): boolean => this.#listing.isHidden(file) && this.#backup.hasCopy(file);
     if (changed.every(isHarmless)) return;
     const sinceStart = this.#listing.changedFiles();
     this.#backup.save([...changed, ...sinceStart]);
-    const file = changed.find((each) => !isHarmless(each))?.replace(WAL_SUFFIX, '');
+    const file = changed.find((each) => !isHarmless(each));
     if (file === undefined) return void this.#backup.announce(changed);
     this.#stop = new UserFileChanged(this.#stopLines(file, sinceStart, stage));
     throw this.#stop;

@@ -4,7 +4,6 @@ import { closeSync, openSync, readSync } from 'node:fs';
 
 const CHUNK_BYTES = 2 ** 20;
 const SAMPLE_BYTES = 4096;
-const NEWLINE = 0x0a;
 
 /** Stands for the first `size` bytes of a file. */
 export interface Prefix {
@@ -44,10 +43,4 @@ export function isText(file: string): boolean {
 
 export function startsWith(file: string, prefix: Prefix | undefined): boolean {
   return prefix !== undefined && prefixOf(file, prefix.size)?.digest === prefix.digest;
-}
-
-/** Whether each earlier line is intact. A mere prefix also survives when a counter goes from 1 to 12. */
-export function hasOnlyGainedLines(file: string, earlier: Buffer): boolean {
-  const digest = createHash('sha1').update(earlier).digest('hex');
-  return earlier.at(-1) === NEWLINE && startsWith(file, { size: earlier.length, digest }) && isText(file);
 }

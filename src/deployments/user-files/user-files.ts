@@ -8,8 +8,8 @@ import { ENTRIES_MAX, isSkipped, Listing, statsOf } from './file-listing.ts';
 import { ownOutputFiles } from './own-output.ts';
 
 /**
- * A log may also be empty, rotated or too large to copy, and only its name then tells it from a database. The
- * name may spare a run its stop, but does not decide whether lost content gets a copy.
+ * A log grows just as an append-only database does, so only its name can tell them apart. The name may spare
+ * a run its stop, but does not decide whether lost content gets a copy.
  */
 const LOG = /(^|\/)logs?\/|\.(log|out|pid)$/;
 const CACHE = /(^|\/)caches?\/|\.cache$/;
