@@ -19,8 +19,10 @@ import {
   type MaybePromise,
   minorityOf,
   type Nemesis,
+  type NemesisOptions,
   type NodeId,
   nextOpThen,
+  problemWithFilePattern,
   restartExited,
   selectorsFrom,
   victims,
@@ -39,7 +41,7 @@ const DEFAULT_KINDS = {
 /** Checksums alone do not detect these, so many correct systems make no promise about them. */
 const OPT_IN_KINDS = {
   'misdirected-write': 'overwrites a sector with another sector of the same file (only if named)',
-  'lost-write': 'reverts a sector to its earlier content (only if named)',
+  'lost-write': 'reverts a sector to its earlier content, which leaves a stale block (only if named)',
 } satisfies Partial<Record<DiskDamage, string>>;
 
 const KINDS: Readonly<Record<DiskDamage, string>> = { ...DEFAULT_KINDS, ...OPT_IN_KINDS };
@@ -52,35 +54,33 @@ const SELECTORS: Readonly<Record<string, string>> = {
 
 /** Corrupts one node after another, and repairs them all at once. */
 class Corruptions implements Generator {
-  readonly #targets: readonly string[];
+  readonly #options: NemesisOptions;
   /** Every node that was corrupted in this run. */
   readonly #faulty: readonly NodeId[];
   readonly #unrepaired: readonly NodeId[];
 
-  constructor(
-    targets: readonly string[],
-    faulty: readonly NodeId[] = [],
-    unrepaired: readonly NodeId[] = [],
-  ) {
-    this.#targets = targets;
+  constructor(options: NemesisOptions, faulty: readonly NodeId[] = [], unrepaired: readonly NodeId[] = []) {
+    this.#options = options;
     this.#faulty = faulty;
     this.#unrepaired = unrepaired;
   }
 
   op(context: Context): Asked {
     const { random } = context;
-    const [targets, faulty, unrepaired] = [this.#targets, this.#faulty, this.#unrepaired];
+    const [options, faulty, unrepaired] = [this.#options, this.#faulty, this.#unrepaired];
     const node = unrepaired.length > 0 && random.chance(REPAIR_RATIO) ? undefined : this.#pickNode(context);
     if (node === undefined)
-      return nextOpThen({ f: END, value: { nodes: unrepaired } }, context, new Corruptions(targets, faulty));
-    const named = targets.filter((target) => target in KINDS);
+      return nextOpThen({ f: END, value: { nodes: unrepaired } }, context, new Corruptions(options, faulty));
+    const named = options.targets.filter((target) => target in KINDS);
     const damage = random.pick(named.length > 0 ? named : Object.keys(DEFAULT_KINDS));
     const next = new Corruptions(
-      targets,
+      options,
       [...new Set([...faulty, node])],
       [...new Set([...unrepaired, node])],
     );
-    return nextOpThen({ f: BEGIN, value: { nodes: [node], damage } }, context, next);
+    const file = options.parameters?.file;
+    const value = { nodes: [node], damage, ...(file !== undefined && { file }) };
+    return nextOpThen({ f: BEGIN, value }, context, next);
   }
 
   update(): Generator {
@@ -92,14 +92,27 @@ class Corruptions implements Generator {
     const { nodes } = cluster;
     const isFull = this.#faulty.length >= Math.max(1, minorityOf(cluster));
     const candidates = isFull ? nodes.filter((node) => this.#faulty.includes(node.id)) : nodes;
-    return victims(random.pick(selectorsFrom(this.#targets, SELECTORS)), { nodes: candidates }, random)[0];
+    const selector = random.pick(selectorsFrom(this.#options.targets, SELECTORS));
+    return victims(selector, { nodes: candidates }, random)[0];
   }
 }
 
-function corrupt(nodes: readonly NodeId[], damage: DiskDamage, { faults }: Cluster): MaybePromise<Effect> {
+interface CorruptionValue {
+  readonly nodes: readonly NodeId[];
+  readonly damage: DiskDamage;
+  readonly file?: string;
+}
+
+function corrupt({ nodes, damage, file }: CorruptionValue, { faults }: Cluster): MaybePromise<Effect> {
   const { process, disk } = faults;
   return whenDone(process!.kill(nodes), () =>
-    whenDone(disk!.corrupt!(nodes, damage), (effect) => whenDone(process!.start(nodes), () => effect)),
+    whenDone(disk!.corrupt!(nodes, damage, file), ({ count, evidence }) => {
+      const isAimMissed = file !== undefined && count === 0;
+      return whenDone(process!.start(nodes), () => ({
+        count,
+        evidence: isAimMissed ? { ...evidence, isAimMissed } : evidence,
+      }));
+    }),
   );
 }
 
@@ -123,11 +136,18 @@ const diskCorrupt: Nemesis = {
   nodesMayExit: true,
   targets: { ...KINDS, ...SELECTORS },
   optInTargets: Object.keys(OPT_IN_KINDS),
-  generator: ({ intervalMs, targets }) => aboutEvery(intervalMs, new Corruptions(targets)),
+  parameters: {
+    file: {
+      unit: 'text',
+      doc: 'glob of the files to corrupt, relative to the data directory; without a slash, at any depth',
+    },
+  },
+  problemWith: ({ file }) => (file === undefined ? undefined : problemWithFilePattern(String(file))),
+  generator: (options) => aboutEvery(options.intervalMs, new Corruptions(options)),
   finalGenerator: () => healAll(END),
   invoke(op, cluster) {
-    const { nodes, damage } = op.value as { nodes: readonly NodeId[]; damage: DiskDamage };
-    return op.f === BEGIN ? corrupt(nodes, damage, cluster) : repair(nodes, cluster);
+    const value = op.value as CorruptionValue;
+    return op.f === BEGIN ? corrupt(value, cluster) : repair(value.nodes, cluster);
   },
 };
 

@@ -78,6 +78,8 @@ export {
   clientLinks,
   servingView,
 } from './core/faults/connection-aim.ts';
+export { damagedFilesOf, damagedFilesText } from './core/faults/corruption/damaged-files.ts';
+export { problemWithFilePattern } from './core/faults/corruption/file-pattern.ts';
 export { evidenceTotals, nameInWords, type Total, withStartsCredited } from './core/faults/evidence.ts';
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
 export {

@@ -247,7 +247,7 @@ export interface ClockFaults {
   reset(): MaybePromise<Effect>;
 }
 
-/** How a file is corrupted. The last two replace a whole sector; see `sector-faults.ts`. */
+/** How a file is corrupted. The last two replace a whole sector; see `choose-damage.ts`. */
 export type DiskDamage = 'flip' | 'truncate' | 'misdirected-write' | 'lost-write';
 
 /** File system operations. A multi-step update may be interrupted between any two of them. */
@@ -294,8 +294,10 @@ export interface DiskFaults {
    * No program can distinguish corruption at the very end of a log from a torn write, so that is never
    * injected. The affected bytes are durable and followed by later writes, or belong to a file that was
    * complete when it was renamed into place.
+   *
+   * `file` is a glob, relative to the data directory. Without a slash, it applies at any depth.
    */
-  corrupt?(nodes: readonly NodeId[], damage: DiskDamage): MaybePromise<Effect>;
+  corrupt?(nodes: readonly NodeId[], damage: DiskDamage, file?: string): MaybePromise<Effect>;
   /** Restores corrupted bytes that the node has not overwritten since. The node may be up. Counts 0. */
   repair?(nodes: readonly NodeId[]): MaybePromise<Repair>;
   /** Fills the disks. Counts the nodes on which a write is proven to fail, unless `free` can count. */

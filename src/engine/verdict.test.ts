@@ -32,6 +32,12 @@ it("so must a user's nemesis, which the scenario lists by its path", () => {
   expect(reasonsOf([missed, seed(['kill', './mine.ts'])])).toEqual([]);
 });
 
+it('a sampled nemesis that the user has aimed must take effect, and the reason says why it did not', () => {
+  const missed = { ...seed(['rot'], ['rot']), missedAims: { rot: 'no file matches' } };
+  expect(reasonsOf([seed(['kill']), missed])).toEqual([`${never('rot')} (no file matches)`]);
+  expect(reasonsOf([seed(['kill']), missed, seed(['rot'])])).toEqual([]);
+});
+
 it('a sampled nemesis may miss now and then, but not always', () => {
   const missed = seed(['clock'], ['clock']);
   expect(verdictOf({ results: [seed(['kill']), missed], planned: 2 })).toMatchObject({

@@ -62,11 +62,13 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
   const invalid = results.find(({ valid }) => valid === false);
   if (invalid !== undefined) return { ...reasoned(causesOf(invalid)), gaps: [], skippedSeeds };
   const counted = results.filter((result) => !skipped.has(result));
-  const idle = neverEffective(results)
-    .filter(
-      ({ name, isSilent }) => !isSampled || (attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX && !isSilent),
-    )
-    .map(({ name }) => `the nemesis "${name}" had no proven effect in any seed`);
+  const idle = neverEffective(results).flatMap(({ name, isSilent }) => {
+    const message = `the nemesis "${name}" had no proven effect in any seed`;
+    // The user has aimed it, so it counts as requested even if the nemeses are sampled.
+    const missedAim = results.map(({ missedAims }) => missedAims?.[name]).findLast(Boolean);
+    if (missedAim !== undefined) return `${message} (${missedAim})`;
+    return !isSampled || (attemptsOf(name, results) >= SAMPLED_ATTEMPTS_MAX && !isSilent) ? message : [];
+  });
   const hasNoEffect = ({ scenario, idleNemeses }: CheckedSeed) =>
     idleNemeses.length === scenario.nemeses.length;
   if (

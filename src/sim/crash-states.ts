@@ -10,7 +10,7 @@
  * Atomic sectors are an assumption about the device. The states with zeros, and the sizes after `fallocate`
  * or a synchronous overwrite, were observed on a real image by test/conformance/disk.
  */
-import { SECTOR_BYTES } from '../core/faults/sector-faults.ts';
+import { SECTOR_BYTES } from '../core/faults/corruption/sectors.ts';
 import type { Random } from '../core/random.ts';
 import { BLOCK_BYTES, roundedUp } from './block-map.ts';
 

@@ -4,14 +4,14 @@
  * of those writes, of which the last may be torn at any byte.
  */
 import type { DiskDamage } from '../core/cluster.ts';
-import { lostWrite, misdirectedWrite, SECTOR_BYTES, type SectorFault } from '../core/faults/sector-faults.ts';
+import { type Corruption, isRepairable } from '../core/faults/corruption/corruption.ts';
+import { SECTOR_BYTES } from '../core/faults/corruption/sectors.ts';
 import type { Random } from '../core/random.ts';
 import { BLOCK_BYTES, type Range, roundedUp, WHOLE_FILE } from './block-map.ts';
 import { CrashStates, type FileChange, sectorsOf } from './crash-states.ts';
 import { UnwrittenBlocks } from './unwritten-blocks.ts';
 import type { Stamp, Writeback } from './writeback.ts';
 
-const FLIPPED_BYTES_MAX = 8;
 /** Allocating costs far more than the bytes, and most simulated files stay below this size. */
 const CAPACITY_MIN = 1024;
 const NO_STAMP: Stamp = { journalMark: 0, timeNs: 0, inPlaceEnd: 0 };
@@ -22,13 +22,6 @@ interface Pending extends FileChange, Stamp {
   readonly lastWriteAfter: number;
   /** What was written: taken from the buffer as a crash undoes it, so that writing copies nothing twice. */
   after: Uint8Array;
-}
-
-interface Damage {
-  readonly offset: number;
-  readonly before: Uint8Array;
-  /** Empty for a truncation. */
-  readonly after: Uint8Array;
 }
 
 export class Inode {
@@ -42,12 +35,16 @@ export class Inode {
   #changeCount = 0;
   /** The offset of the last complete write. */
   #lastWriteAt = 0;
+  /** The range of the latest write, which may have been short or lost since. */
+  #latestWriteAt = -1;
+  #latestWriteEnd = 0;
+  /** The range of the latest complete write among those that reached furthest into the file. */
+  furthestWriteAt = 0;
+  #furthestWriteEnd = 0;
   /** The size at which the file, complete and synced, was renamed into place. */
   #sealedSize = 0;
   /** Corruptions that have not been repaired, in order. */
-  #damages: Damage[] = [];
-  /** What a lost write reverts to: the content at the previous lost write, initially nothing. */
-  #earlier: Uint8Array = NO_BYTES;
+  #damages: Corruption[] = [];
   /** Null until a sync fails. */
   #unwritten: UnwrittenBlocks | null = null;
   /** The number of syncs that have failed. Each open file reports a change of it once. */
@@ -114,12 +111,19 @@ export class Inode {
       inPlaceEnd: stamp.inPlaceEnd,
     });
     this.#lastWriteAt = lastWriteAfter;
+    this.#latestWriteAt = offset;
+    this.#latestWriteEnd = end;
+    if (isWhole && end >= this.#furthestWriteEnd) {
+      this.furthestWriteAt = offset;
+      this.#furthestWriteEnd = end;
+    }
     this.#put(offset, bytes);
   }
 
   resize(size: number): void {
     // Bytes written after a truncation are not part of the sealed content.
     this.#sealedSize = Math.min(this.#sealedSize, size);
+    this.#furthestWriteEnd = Math.min(this.#furthestWriteEnd, size);
     if (size <= this.size) this.reservedEnd = 0;
     const isNewSize = size !== this.size && this.#pending.every(({ sizeBefore }) => sizeBefore !== size);
     const stamp = this.writeback?.resize(size, size <= this.size, isNewSize) ?? NO_STAMP;
@@ -361,43 +365,26 @@ export class Inode {
     return damage === 'truncate' ? sealed : Math.max(sealed, Math.min(this.#lastWriteAt, this.size));
   }
 
-  /** Damages the file from `offset` on, at rest; returns how many bytes are wrong or gone. */
-  damage(damage: 'flip' | 'truncate', offset: number, random: Random): number {
-    this.#pending = [];
-    const flipped = Math.min(1 + random.int(FLIPPED_BYTES_MAX), this.damageable(damage) - offset);
-    const end = damage === 'flip' ? offset + flipped : this.size;
-    const before = this.#buffer.slice(offset, end);
-    if (damage === 'truncate') this.#setSize(offset);
-    else for (let at = offset; at < end; at++) this.#writable()[at]! ^= 1 + random.int(255);
-    this.#damages.push({ offset, before, after: this.#buffer.slice(offset, Math.min(end, this.size)) });
-    return before.length;
+  /** The last complete write. It has no end if a short or torn write has followed it. */
+  get lastWrite(): Range {
+    const from = this.#lastWriteAt;
+    return { from, to: from === this.#latestWriteAt ? this.#latestWriteEnd : Infinity };
   }
 
-  /** Replaces one sector, at rest. Null if that would change nothing. */
-  replaceSector(damage: 'misdirected-write' | 'lost-write', random: Random): SectorFault | null {
-    const content = this.content();
-    const limit = this.damageable(damage);
-    const fault =
-      damage === 'lost-write'
-        ? lostWrite(content, limit, this.#earlier, random)
-        : misdirectedWrite(content, limit, random);
-    if (fault === null) return null;
-    if (damage === 'lost-write') this.#earlier = content;
-    const { offset, bytes } = fault;
+  /** Corrupts the file at rest. */
+  corrupt(corruption: Corruption): void {
     this.#pending = [];
-    this.#damages.push({ offset, before: content.slice(offset, offset + bytes.length), after: bytes });
-    this.#put(offset, bytes);
-    return fault;
+    if (corruption.after.length === 0) this.#setSize(corruption.offset);
+    else this.#put(corruption.offset, corruption.after);
+    this.#damages.push(corruption);
   }
 
   /** Restores the corrupted bytes that have not been overwritten since. */
   repair(): boolean {
     let isRepaired = false;
-    for (const { offset, before, after } of this.#damages.splice(0).reverse()) {
-      const found = this.#buffer.subarray(offset, Math.min(this.size, offset + before.length));
-      const isAsLeft = this.size >= offset && found.length === after.length;
-      if (!isAsLeft || found.some((byte, i) => byte !== after[i])) continue;
-      this.#put(offset, before);
+    for (const corruption of this.#damages.splice(0).reverse()) {
+      if (!isRepairable(this, corruption)) continue;
+      this.#put(corruption.offset, corruption.before);
       isRepaired = true;
     }
     return isRepaired;

@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { corruptionOf } from '../core/faults/corruption/corruption.ts';
 import { KeyedRandom } from '../core/random.ts';
+import { DiskCorruption } from './disk-corruption.ts';
 import { Inode } from './inode.ts';
 import { Storage } from './storage.ts';
 
@@ -24,7 +26,7 @@ it('corruption does not change the content that a file shares', () => {
   const image = Buffer.from('abcd');
   const inode = Inode.sharing(image);
   inode.seal();
-  inode.damage('flip', 0, random(1));
+  inode.corrupt(corruptionOf(inode, 0, Uint8Array.of(0xff)));
   expect(text(inode)).not.toBe('abcd');
   expect(image.toString()).toBe('abcd');
 });
@@ -118,7 +120,7 @@ describe('a corrupted file', () => {
 
   it('is repaired, unless the program has changed it since', () => {
     const [mended, cut, grown] = [sealed('0123456789'), sealed('0123456789'), sealed('0123456789')];
-    for (const inode of [mended, cut, grown]) inode.damage('truncate', 6, random(1));
+    for (const inode of [mended, cut, grown]) inode.corrupt(corruptionOf(inode, 6));
     cut.resize(4);
     grown.write(6, bytes('new'));
     expect([mended, cut, grown].map((inode) => inode.repair())).toEqual([true, false, false]);
@@ -149,7 +151,7 @@ describe('directory entries after a crash', () => {
     storage.rename('a.open', 'a');
     storage.crash(random(0), 1);
     expect(storage.list()).toEqual(['a.open']);
-    expect(storage.damage('truncate', random(1))).toBeNull();
+    expect(new DiskCorruption(storage).damage({ damage: 'truncate' }, random(1))).toHaveProperty('reason');
   });
 
   it('none remain after the disk is wiped, even if synced', () => {

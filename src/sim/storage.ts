@@ -3,7 +3,7 @@
  * renamed or removed name is durable only after its directory is synced. `Env` programs use only the root
  * directory; Node programs use the whole tree.
  */
-import type { CrashPoint, DiskDamage, DiskErrors, FileStep } from '../core/cluster.ts';
+import type { CrashPoint, DiskErrors, FileStep } from '../core/cluster.ts';
 import type { Random } from '../core/random.ts';
 import { type Range, WHOLE_FILE } from './block-map.ts';
 import type { Conditions } from './conditions.ts';
@@ -18,13 +18,6 @@ export type { Slot };
 const BLOCK_BYTES = 512;
 /** Linux writes back data that is 30 s old, looks for such data every 5 s, and commits within another 5 s. */
 const WRITEBACK_NS = 40e9;
-
-/** Evidence of a corruption. */
-export interface FileDamage {
-  readonly file: string;
-  readonly offset: number;
-  readonly bytes: number;
-}
 
 /** What a sync of one file covers. */
 export interface SyncScope {
@@ -50,6 +43,8 @@ export class Storage {
   readonly journal: Journal;
   /** The open files of `O_TMPFILE` that can still get their first name. */
   readonly linkable = new Set<Inode>();
+  /** The node is a container, and each directory in the root is one of its volumes. */
+  holdsVolumes = false;
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
   /**
@@ -186,27 +181,6 @@ export class Storage {
     if (this.stallMs === 0) return 0;
     this.stalledSyncs++;
     return random.unit() * this.stallMs;
-  }
-
-  /** Corrupts one file, if there is one in which a correct program could detect it. */
-  damage(damage: DiskDamage, random: Random): FileDamage | null {
-    const files = this.#files().filter(([, inode]) => inode.damageable(damage) > 0);
-    if (files.length === 0) return null;
-    if (damage === 'misdirected-write' || damage === 'lost-write') {
-      for (const [file, inode] of random.shuffle(files)) {
-        const fault = inode.replaceSector(damage, random);
-        if (fault !== null) return { file, offset: fault.offset, bytes: fault.bytes.length };
-      }
-      return null;
-    }
-    const [file, inode] = random.pick(files);
-    const offset = random.int(inode.damageable(damage));
-    return { file, offset, bytes: inode.damage(damage, offset, random) };
-  }
-
-  /** Returns the files that were restored. */
-  repair(): string[] {
-    return this.#files().flatMap(([file, inode]) => (inode.repair() ? file : []));
   }
 
   /** Durably removes everything. Returns the number of files. */

@@ -2,7 +2,7 @@
  * The blocks of one file whose writeback has failed. Linux marks them clean, so reads see the new content
  * and no sync writes it, while the disk has the old content. Writing to such a block makes it dirty again.
  */
-import { SECTOR_BYTES } from '../core/faults/sector-faults.ts';
+import { SECTOR_BYTES } from '../core/faults/corruption/sectors.ts';
 
 export class UnwrittenBlocks {
   /** What the disk has, by the block's offset. */

@@ -1,5 +1,6 @@
 /** One line per nemesis: how many faults took effect, on which nodes, and the total evidence. */
 
+import { damagedFilesOf, damagedFilesText } from '../core/faults/corruption/damaged-files.ts';
 import { evidenceTotals, obstaclesOf, withStartsCredited } from '../core/faults/evidence.ts';
 import { faultTraits } from '../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
@@ -36,5 +37,7 @@ function summary(faults: readonly FaultRecord[]): string {
   // A step fault can hit several messages, and its evidence counts those.
   const hitCount = proven.flatMap(hitsOf).length;
   if (proof.length > 0) parts.push((hitCount > 0 ? `${plural(hitCount, 'hit')}: ` : '') + proof.join(', '));
+  const files = damagedFilesOf(proven);
+  if (files.length > 0) parts.push(`in ${damagedFilesText(files)}`);
   return parts.join('; ');
 }

@@ -1,6 +1,7 @@
 /** The console text and the JSON of a soak. */
 
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
+import { damagedFilesText } from '../core/faults/corruption/damaged-files.ts';
 import { keptBoundsText, recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isSimulated } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
@@ -93,6 +94,7 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
       `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}`,
     ),
     labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${effective} effective`),
+    ...(coverage.damagedFiles ? [labelled('corrupted', damagedFilesText(coverage.damagedFiles))] : []),
     ...(summary.keptBounds ? [labelled('bounds', keptBoundsText(summary.keptBounds))] : []),
     ...(isVerbose ? coverageLines(coverage, probes !== undefined) : untriedLines(coverage)),
     ...(isVerbose ? searchLines(soak) : untriedRecipeLines(soak)),

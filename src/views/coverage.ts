@@ -1,5 +1,6 @@
 /** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
 import type { FileCoverage } from '../core/code-coverage.ts';
+import type { DamagedFile } from '../core/faults/corruption/damaged-files.ts';
 import type { FileCallCounts } from '../core/file-calls.ts';
 import type { ProgramCoverage } from '../core/function-watch.ts';
 import type { NodeFacts } from '../core/node-facts.ts';
@@ -23,6 +24,8 @@ export interface FaultCoverage {
   /** The time with an active fault, and the part of it in which the system served no client. */
   readonly underFaultsMs: number;
   readonly downMs: number;
+  /** Omitted if no file was corrupted. */
+  readonly damagedFiles?: readonly DamagedFile[];
 }
 
 export interface WriteCoverage {

@@ -59,6 +59,8 @@ export interface SeedResult extends RecoveryNotes, Warned {
   readonly idleNemeses: readonly string[];
   /** Those of them that worked, but on links without traffic. */
   readonly silentNemeses?: readonly string[];
+  /** See `missedAimsOf`; omitted if there are none. */
+  readonly missedAims?: Readonly<Record<string, string>>;
   /** Named triggers that injected no fault; omitted if there are none. Decided over all seeds too. */
   readonly idleTriggers?: readonly string[];
   /** It is unknown only because some function was served but never succeeded. Decided over all seeds too. */

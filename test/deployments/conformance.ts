@@ -292,7 +292,9 @@ export async function conformance(deployment: Deployment): Promise<void> {
       const { count } = await echo.ask('n1');
       expect((await faults.disk!.corrupt!(['n1'], 'flip')).count).toBe(0);
       await faults.process!.kill(['n1']);
-      const effect = await faults.disk!.corrupt!(['n1'], 'flip');
+      const missed = await faults.disk!.corrupt!(['n1'], 'flip', '*.blk');
+      expect(missed.evidence.reason).toMatch(/no file matches .*saved/);
+      const effect = await faults.disk!.corrupt!(['n1'], 'flip', 'sav*');
       expect(effect.count).toBeGreaterThan(0);
       expect(effect.evidence).toMatchObject({ damaged: { n1: { file: 'saved' } } });
       const { evidence } = await faults.disk!.repair!(['n1']);

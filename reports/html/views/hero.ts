@@ -13,6 +13,8 @@ import type {
 import {
   anomalyCount,
   bySeverity,
+  damagedFilesOf,
+  damagedFilesText,
   evidenceTotals,
   hitsOf,
   invalidInReadingOrder,
@@ -216,6 +218,8 @@ function injectedOf(result: RunResult) {
 function seenText(faults: readonly FaultRecord[]): string {
   const totals = evidenceTotals(faults).slice(0, TOTALS_MAX);
   const texts = totals.map(({ what, value, unit }) => `${what} ${countText(value)}${unit && ` ${unit}`}`);
+  const files = damagedFilesOf(faults);
+  if (files.length > 0) texts.push(`in ${damagedFilesText(files)}`);
   // A step fault can hit several messages, and its evidence counts those.
   const hitCount = faults.flatMap(hitsOf).length;
   return (hitCount > 0 ? `${plural(hitCount, 'hit')}: ` : '') + texts.join(', ');

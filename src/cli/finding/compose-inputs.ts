@@ -1,7 +1,9 @@
 /** The files and images that a Compose project declares. Compose and its builder read them unobserved. */
+
 import path from 'node:path';
 import { parseDocument } from 'yaml';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
+import { globPattern } from '../../core/glob.ts';
 import { type ComposeService, unescaped } from '../../deployments/compose/model.ts';
 import type { Stack } from '../../deployments/compose/stack.ts';
 import { readText } from '../../store/contained-file.ts';
@@ -74,10 +76,13 @@ export function buildInputs(build: NonNullable<ComposeService['build']>): Omit<D
     .split('\n')
     .map((line) => line.trim())
     .filter((line) => line !== '' && !line.startsWith('#'))
-    .map((line) => ({ isKept: line.startsWith('!'), pattern: globPattern(line.replace(/^!/, '')) }));
+    .map((line) => ({
+      isKept: line.startsWith('!'),
+      pattern: globPattern(path.join('/', line.replace(/^!/, ''))),
+    }));
   const trees = [...copied, ...mounted].map((source): Tree => {
     const glob = source.replace(/\$\{[^}]*\}|\$\w+/g, '**');
-    const wanted = globPattern(glob);
+    const wanted = globPattern(path.join('/', glob));
     const selects = (file: string): boolean => {
       const name = `/${path.relative(context, file)}`;
       return wanted.test(name) && rules.findLast(({ pattern }) => pattern.test(name))?.isKept !== false;
@@ -87,23 +92,4 @@ export function buildInputs(build: NonNullable<ComposeService['build']>): Omit<D
   const stages = ['scratch', ...all(/^\s*FROM\s.*\sAS\s+(\S+)/gim)];
   const images = all(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim).filter((name) => !stages.includes(name));
   return { read: [dockerfile, ...ignoreFiles], trees, images };
-}
-
-const WILDCARDS: Readonly<Record<string, string>> = {
-  '**/': '(.*/)?',
-  '**': '.*',
-  '*': '[^/]*',
-  '?': '[^/]',
-};
-
-/** Matches the paths that the glob names and those below them, with a leading slash. */
-function globPattern(glob: string): RegExp {
-  const source = path
-    .join('/', glob)
-    .replace(/\/$/, '')
-    .replace(
-      /\*\*\/?|\[[^\]]+\]|[^\w/]/g,
-      (part) => WILDCARDS[part] ?? (part.length > 1 ? part : `\\${part}`),
-    );
-  return new RegExp(`^${source}(/|$)`);
 }

@@ -56,6 +56,14 @@ export function whyIneffective({ evidence: { reason } }: FaultRecord): string | 
   return typeof reason === 'string' ? reason : undefined;
 }
 
+/** By nemesis, why its last fault that the user had aimed at something found nothing to hit. */
+export function missedAimsOf(faults: readonly FaultRecord[]): Record<string, string> {
+  const missed = faults.filter(({ evidence }) => evidence.isAimMissed === true);
+  return Object.fromEntries(
+    missed.map((fault) => [fault.nemesis, whyIneffective(fault) ?? 'nothing was hit']),
+  );
+}
+
 /** The nodes whose processes a fault has ended or paused, or undefined if its evidence has no such list. */
 export function stoppedNodes({
   killed,

@@ -337,6 +337,10 @@ export class ComposeBackend implements NodeBackend {
     return this.#serviceFaults.unsyncedData();
   }
 
+  watchFiles(): Promise<void> {
+    return this.#serviceFaults.equipment.watchFiles();
+  }
+
   syncDisks(): Promise<void> {
     return this.#serviceFaults.equipment.syncDisks();
   }

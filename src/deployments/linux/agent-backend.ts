@@ -147,6 +147,10 @@ export class AgentBackend implements NodeBackend {
     return observedCallees([...this.nodes.values()]);
   }
 
+  async watchFiles(): Promise<void> {
+    await Promise.all([...this.nodes.values()].map(({ agent }) => agent.call('watchFiles', undefined)));
+  }
+
   async syncDisks(): Promise<void> {
     await Promise.all([...this.nodes.values()].map(({ agent }) => agent.call('sync', undefined)));
   }

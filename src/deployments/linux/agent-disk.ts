@@ -1,5 +1,6 @@
 /** Disk faults injected through agents. */
 import type { DiskDamage, DiskFaults, Effect, Repair } from '../../core/cluster.ts';
+import { damageEffect } from '../../core/faults/corruption/damaged-files.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { AgentClient } from './agent-client.ts';
 import type { AgentNode } from './agent-node.ts';
@@ -26,12 +27,9 @@ export class AgentDiskFaults
     this.#nodes = nodes;
   }
 
-  async corrupt(nodes: readonly NodeId[], damage: DiskDamage): Promise<Effect> {
+  async corrupt(nodes: readonly NodeId[], damage: DiskDamage, file?: string): Promise<Effect> {
     const down = nodes.filter((id) => this.#nodes.get(id)!.view.state === 'down');
-    const all = await this.#each(down, ({ agent }) => agent.call('damage', damage));
-    const damaged = all.filter(([, each]) => each !== null);
-    const count = damaged.reduce((sum, [, each]) => sum + each!.bytes, 0);
-    return { count, evidence: { bytesDamaged: count, damaged: Object.fromEntries(damaged) } };
+    return damageEffect(await this.#each(down, ({ agent }) => agent.call('damage', { damage, file })));
   }
 
   async repair(nodes: readonly NodeId[]): Promise<Repair> {

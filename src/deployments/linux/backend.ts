@@ -133,6 +133,8 @@ export interface NodeBackend {
   readonly links?: InterceptedLinks | undefined;
   /** Makes the nodes' files durable. Set if the backend has faults that lose unsynced writes. */
   syncDisks?(): Promise<void>;
+  /** Starts to observe which files the load changes. Set if the backend can corrupt files. */
+  watchFiles?(): Promise<void>;
   /** See `Cluster`. */
   unsyncedData?(): CheckResult | undefined;
   /** Heals all faults of the backend. */

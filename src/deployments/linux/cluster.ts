@@ -156,6 +156,8 @@ export class RealCluster implements Cluster {
     await this.#unlessInterrupted(() => this.#servers?.setUp(afterTests));
     if (syncsFirstStart(this.#clientHost.spec))
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
+    if (this.#clientHost.spec.needs?.includes('disk.corrupt'))
+      await this.#unlessInterrupted(() => this.#backend.watchFiles?.());
     await this.#backend.links?.clearSteps();
     if (this.#signal?.aborted) throw interruptedError();
     const { observers: { onNodeEvent } = {}, series } = this.#clientHost.spec;

@@ -4,8 +4,10 @@
  * or lease renewals keep arriving.
  */
 
-import type { Capability, DiskDamage, Strobe } from '../../core/cluster.ts';
+import type { Capability, Strobe } from '../../core/cluster.ts';
 import type { Crash } from '../../core/crash.ts';
+import type { DamageRequest, NoDamage } from '../../core/faults/corruption/choose-damage.ts';
+import type { FileDamage } from '../../core/faults/corruption/damaged-files.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ExecResult } from '../../core/node-exec.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
@@ -67,13 +69,6 @@ export interface ClockMove {
   readonly after: ClockReading;
 }
 
-/** A range of a file that was corrupted or truncated. */
-export interface Damage {
-  readonly file: string;
-  readonly offset: number;
-  readonly bytes: number;
-}
-
 /** Sync latency before and during the fault. */
 export interface DiskSlowness {
   readonly usualSyncMs: number;
@@ -96,8 +91,9 @@ export interface AgentCalls extends NetworkCalls, SocketCalls, LinkCalls, LimitC
   /** Null if the node is not up; the change then applies when it starts. */
   changeClock(change: ClockChange): ClockMove | null;
   resetClock(): ClockMove | null;
-  /** Null if no file is suitable for this kind of corruption. */
-  damage(damage: DiskDamage): Damage | null;
+  /** The load is about to start. Corruption prefers what changes from now on. */
+  watchFiles(): null;
+  damage(request: DamageRequest): FileDamage | NoDamage;
   /** Returns the files that were restored. */
   repair(): readonly string[];
   /** Returns the error with which a test write failed. */

@@ -96,6 +96,7 @@ export class SimCluster implements Cluster {
     });
     const deploys = new SimDeployFaults(this.world, system, this.view);
     const own = simFaults(this.world, booter);
+    own.disk.watchesFiles = spec.needs?.includes('disk.corrupt') === true;
     const watched = spec.needs?.includes('disk.full') ? this.#lateExits.watch(own) : own;
     const faults = { ...watched, deploys, ...system.faults };
     this.recovery = system.recovery;

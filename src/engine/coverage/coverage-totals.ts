@@ -1,5 +1,6 @@
 /** Merges the coverage of seeds. Its memory depends on the program and the nemeses, not on the seeds. */
 import { type FileCoverage, type FileSites, NEVER } from '../../core/code-coverage.ts';
+import { type DamagedFile, mergedDamagedFiles } from '../../core/faults/corruption/damaged-files.ts';
 import {
   type CoveredFile,
   isMostlyDown,
@@ -11,6 +12,9 @@ import {
 } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import { ProgramTotals } from './program-totals.ts';
+
+/** A program may give each of its files a new name. */
+const DAMAGED_FILES_MAX = 1000;
 
 interface Counted {
   readonly sites: FileSites;
@@ -26,6 +30,7 @@ export class CoverageTotals {
   readonly #files = new Map<number, Counted>();
   #underFaultsMs = 0;
   #downMs = 0;
+  #damagedFiles: readonly DamagedFile[] = [];
   readonly #possible: readonly string[];
 
   /** `possible`: the nemeses that seeds are sampled from, unless the user has named them. */
@@ -41,7 +46,7 @@ export class CoverageTotals {
     return hasTestedLittle ? { ...result, servedFewWrites: true } : result;
   }
 
-  add({ nemeses, pairs, underFaultsMs, downMs, code = [], programs = [] }: SeedCoverage): void {
+  add({ nemeses, pairs, underFaultsMs, downMs, damagedFiles, code = [], programs = [] }: SeedCoverage): void {
     for (const { name, faults, ok } of nemeses) {
       const before = this.#nemeses.get(name) ?? { faults: 0, ok: 0 };
       this.#nemeses.set(name, { name, faults: before.faults + faults, ok: before.ok + ok });
@@ -49,6 +54,11 @@ export class CoverageTotals {
     for (const pair of pairs) this.#pairs.add(JSON.stringify(pair));
     this.#underFaultsMs += underFaultsMs;
     this.#downMs += downMs;
+    if (damagedFiles !== undefined)
+      this.#damagedFiles = mergedDamagedFiles([...this.#damagedFiles, ...damagedFiles]).slice(
+        0,
+        DAMAGED_FILES_MAX,
+      );
     for (const file of code) this.#addFile(file);
     for (const program of programs) this.programs.add(program);
   }
@@ -75,6 +85,7 @@ export class CoverageTotals {
       missedPairs: pairs.filter((pair) => !this.#pairs.has(JSON.stringify(pair))),
       underFaultsMs: this.#underFaultsMs,
       downMs: this.#downMs,
+      ...(this.#damagedFiles.length > 0 && { damagedFiles: this.#damagedFiles }),
       isMostlyDown: isMostlyDown({ downMs: this.#downMs, underFaultsMs: this.#underFaultsMs }),
       files: paths.map((file) => coveredFile(counted.filter(({ sites }) => sites.file === file))),
       ...(programs.length > 0 && { programs }),

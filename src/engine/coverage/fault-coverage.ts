@@ -1,4 +1,5 @@
 /** Summarizes how the faults of one run overlapped with each other and with successful operations. */
+import { damagedFilesOf } from '../../core/faults/corruption/damaged-files.ts';
 import { type FaultRecord, startupMs, stoppedNodes } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
 import { NS_PER_MS } from '../../core/time.ts';
@@ -37,6 +38,7 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
     undone.filter(({ effectCount }) => effectCount > 0),
     undone,
   );
+  const damagedFiles = damagedFilesOf(effective);
   return {
     nemeses: names.map((name) => ({
       name,
@@ -46,6 +48,7 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
     pairs: pairsOf(names).filter(([first, second]) => overlapMs(active.get(first)!, active.get(second)!) > 0),
     underFaultsMs: Math.round(overlapMs(underFaults, underFaults)),
     downMs: Math.round(overlapMs(underFaults, outages)),
+    ...(damagedFiles.length > 0 && { damagedFiles }),
   };
 }
 

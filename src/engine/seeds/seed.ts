@@ -3,6 +3,7 @@
 import type { Catalog } from '../../catalog.ts';
 import { isBurst } from '../../core/burst.ts';
 import type { ClusterObservers } from '../../core/cluster-observers.ts';
+import { missedAimsOf } from '../../core/faults/fault-record.ts';
 import type { WatchRequest } from '../../core/function-watch.ts';
 import { recoveryNotes, type SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import type { Plan } from '../../core/plan.ts';
@@ -325,6 +326,7 @@ export function seedResultOf(
   const idleNemeses = subjectsOf(causes, 'idle-nemesis');
   const idleTriggers = subjectsOf(causes, 'idle-trigger');
   const silentNemeses = idleNemeses.filter((name) => metSilence(name, outcome));
+  const missedAims = missedAimsOf(outcome.faults);
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const { egress } = outcome.evidence;
@@ -347,6 +349,7 @@ export function seedResultOf(
     ...(egress !== undefined && { egress }),
     ...recoveryNotes(outcome),
     ...(silentNemeses.length > 0 && { silentNemeses }),
+    ...(Object.keys(missedAims).length > 0 && { missedAims }),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     ...(own.length > 0 && own.every(({ code }) => code === 'only-rejected') && { isOnlyRejected: true }),
     scenario: { ...scenario, ...learnedFields(outcome.scenario), ...fallbackFields(outcome.scenario) },

@@ -185,6 +185,7 @@ const resultLine = v.pipe(
         pairs: v.array(strings),
         underFaultsMs: number,
         downMs: number,
+        damagedFiles: v.optional(v.array(v.object({ file: string, faults: count }))),
       }),
     ),
     sites: v.optional(

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { SECTOR_BYTES } from '../../../src/core/faults/sector-faults.ts';
+import { SECTOR_BYTES } from '../../../src/core/faults/corruption/sectors.ts';
 import { DiskImage } from '../../../src/deployments/linux/agent/disk-image.ts';
 import { drawConditions } from '../../../src/sim/conditions.ts';
 import { sectorsOf } from '../../../src/sim/crash-states.ts';

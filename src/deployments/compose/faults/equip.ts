@@ -88,6 +88,10 @@ export class Equipment {
     await this.syncDisks();
   }
 
+  async watchFiles(): Promise<void> {
+    await Promise.all([...this.disks.values()].map(({ agent }) => agent.call('watchFiles', undefined)));
+  }
+
   async syncDisks(): Promise<void> {
     await Promise.all([...this.disks.values()].map(({ agent }) => agent.call('sync', undefined)));
   }

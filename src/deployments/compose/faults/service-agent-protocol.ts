@@ -20,7 +20,7 @@ export interface ServiceAgentSetup {
 
 type DiskCalls = Pick<
   AgentCalls,
-  'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'sync'
+  'watchFiles' | 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'sync'
 >;
 
 export interface ServiceAgentCalls extends DiskCalls {

@@ -30,14 +30,15 @@ const handlers: Handlers<ServiceAgentCalls> = {
   async prepare({ node, needs, volumeCount }) {
     if (needs.includes('clock.skew')) clock = await WatchedClock.make(node);
     if (volumeCount === 0) return null;
-    disk = await NodeDisk.make({ node, needs, directory: AGENT_DIRECTORY });
+    disk = await NodeDisk.make({ node, needs, directory: AGENT_DIRECTORY, holdsVolumes: true });
     volumes = Array.from({ length: volumeCount }, (_, i) => join(disk!.dataDirectory, String(i)));
     for (const volume of volumes) mkdirSync(volume, { recursive: true });
     if (needsOwnFileSystem(needs)) await linkDevice();
     return null;
   },
   sync: () => done(disk!.sync()),
-  damage: (damage) => disk!.withoutStalls(() => disk!.corruption.damage(damage)),
+  watchFiles: () => done(disk!.corruption.watch.start()),
+  damage: (request) => disk!.withoutStalls(() => disk!.corruption.damage(request)),
   repair: () => disk!.repair(),
   wipe: () => disk!.withoutStalls(() => volumes.reduce((count, volume) => count + wipeDirectory(volume), 0)),
   fill: () => disk!.fill(),

@@ -42,8 +42,8 @@ export class ServiceDiskFaults implements DiskFaults {
     this.#faults = new AgentDiskFaults(new Map(diskNodes));
   }
 
-  corrupt(nodes: readonly NodeId[], damage: DiskDamage): Promise<Effect> {
-    return this.#inject(() => this.#faults.corrupt(this.#withDisks(nodes), damage));
+  corrupt(nodes: readonly NodeId[], damage: DiskDamage, file?: string): Promise<Effect> {
+    return this.#inject(() => this.#faults.corrupt(this.#withDisks(nodes), damage, file));
   }
 
   repair(nodes: readonly NodeId[]): Promise<Repair> {

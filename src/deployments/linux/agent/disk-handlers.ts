@@ -4,7 +4,17 @@ import type { NodeRunner } from '../node-runner.ts';
 import type { Answer, Handlers } from '../protocol.ts';
 import type { NodeDisk } from './node-disk.ts';
 
-type DiskCalls = 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'sync' | 'cutPower';
+type DiskCalls =
+  | 'watchFiles'
+  | 'damage'
+  | 'repair'
+  | 'wipe'
+  | 'fill'
+  | 'free'
+  | 'slow'
+  | 'unslow'
+  | 'sync'
+  | 'cutPower';
 
 export interface NodeWithDisk {
   readonly runner: NodeRunner;
@@ -14,10 +24,14 @@ export interface NodeWithDisk {
 
 export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls> {
   return {
-    damage: (damage) => {
+    watchFiles: async () => {
+      await node().disk.corruption.watch.start();
+      return null;
+    },
+    damage: (request) => {
       const { runner, disk } = node();
       return disk.withoutStalls(() =>
-        runner.whileDown((setUpFiles) => disk.corruption.damage(damage, setUpFiles)),
+        runner.whileDown((setUpFiles) => disk.corruption.damage(request, setUpFiles)),
       );
     },
     wipe: () => node().disk.withoutStalls(() => node().runner.wipe()),

@@ -1,14 +1,18 @@
 /** Which parts of a file are corrupted, which never are, and what a repair restores. */
 import {
   appendFileSync,
+  closeSync,
+  existsSync,
   linkSync,
   mkdirSync,
   mkdtempSync,
+  openSync,
   readFileSync,
   renameSync,
   rmSync,
   symlinkSync,
   writeFileSync,
+  writeSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -41,12 +45,12 @@ describe('corruption of files at rest', () => {
   it('avoids the tail of a file that is being written', () => {
     writeFileSync(file, CONTENT);
     for (let i = 0; i < 100; i++) {
-      const damage = corruption.damage('flip')!;
-      expect(damage).toMatchObject({ file: 'log', bytes: 8 });
-      expect(damage.offset).toBeLessThan(CONTENT.length - SAFE_BYTES);
+      const damage = corruption.damage({ damage: 'flip' });
+      expect(damage).toMatchObject({ file: 'log' });
+      expect(damage.offset + damage.bytes).toBeLessThanOrEqual(CONTENT.length - SAFE_BYTES);
     }
     expect(readFileSync(file)).not.toEqual(CONTENT);
-    expect(corruption.damage('truncate')).toBe(null);
+    expect(corruption.damage({ damage: 'truncate' })).toHaveProperty('reason');
     corruption.repair();
     expect(readFileSync(file)).toEqual(CONTENT);
   });
@@ -56,7 +60,7 @@ describe('corruption of files at rest', () => {
     (kind) => {
       const content = Buffer.from(CONTENT.map((_, i) => 1 + Math.floor(i / 512)));
       writeFileSync(file, content);
-      const { offset, bytes } = corruption.damage(kind)!;
+      const { offset, bytes } = corruption.damage({ damage: kind });
       expect(offset % 512).toBe(0);
       expect(offset + bytes).toBeLessThanOrEqual(content.length - SAFE_BYTES);
       const corrupt = readFileSync(file);
@@ -69,13 +73,56 @@ describe('corruption of files at rest', () => {
     },
   );
 
-  it('a later lost write reverts to the content at the previous one', () => {
-    writeFileSync(file, CONTENT);
-    corruption.damage('lost-write');
-    corruption.repair();
-    writeFileSync(file, Buffer.from(CONTENT).fill('y', 512, 1024));
-    expect(corruption.damage('lost-write')).toEqual({ file: 'log', offset: 512, bytes: 512 });
-    expect(readFileSync(file)).toEqual(CONTENT);
+  /** Overwrites sectors from `first` on, each with one of these bytes. The watch then takes a sample. */
+  function write(first: number, fills: readonly number[], path = file): void {
+    const fd = openSync(path, existsSync(path) ? 'r+' : 'w');
+    for (const [i, fill] of fills.entries())
+      writeSync(fd, Buffer.alloc(512, fill), 0, 512, (first + i) * 512);
+    closeSync(fd);
+    corruption.watch.sample(true);
+  }
+
+  function sectorsHit(kind): Set<number> {
+    const offsets = Array.from({ length: 40 }, () => {
+      const { offset } = corruption.damage({ damage: kind });
+      corruption.repair();
+      return offset;
+    });
+    return new Set(offsets.map((offset) => Math.floor(offset / 512)));
+  }
+
+  it('hits the data of a small preallocated log, before its last observed write', () => {
+    write(0, [1, ...Array(100).fill(0)]);
+    write(1, [2, 3]);
+    expect(sectorsHit('flip')).toEqual(new Set([0]));
+    expect(corruption.damage({ damage: 'truncate' })).toHaveProperty('reason');
+  });
+
+  it('truncates a file that is updated in place, behind its last write', () => {
+    write(0, [1, 2, 3]);
+    write(0, [4]);
+    expect(sectorsHit('truncate')).toEqual(new Set([1]));
+  });
+
+  it('a lost write reverts a sector to its content before the load', async () => {
+    write(0, [1, 2, 3]);
+    await corruption.watch.start();
+    corruption.watch.stop();
+    write(1, [8]);
+    write(2, [9]);
+    expect(corruption.damage({ damage: 'lost-write' })).toEqual({ file: 'log', offset: 512, bytes: 512 });
+    expect(readFileSync(file)[512]).toBe(2);
+  });
+
+  it('matches a pattern, relative to a volume, and repairs a file that was renamed', () => {
+    corruption = new FileCorruption(directory, true);
+    mkdirSync(join(directory, '0/wal'), { recursive: true });
+    for (const name of ['0/wal/a', '0/b']) writeFileSync(join(directory, name), CONTENT);
+    expect(corruption.damage({ damage: 'flip', file: 'c' }).reason).toContain('the files are b, wal/a');
+    expect(corruption.damage({ damage: 'flip', file: 'wal/*' }).file).toBe('wal/a');
+    renameSync(join(directory, '0/wal/a'), join(directory, '0/c'));
+    expect(corruption.repair()).toEqual(['c']);
+    expect(readFileSync(join(directory, '0/c'))).toEqual(CONTENT);
   });
 
   it.each([
@@ -88,25 +135,25 @@ describe('corruption of files at rest', () => {
     mkdirSync(data);
     writeFileSync(file, CONTENT);
     link(data);
-    expect(new FileCorruption(data).damage('flip')).toBe(null);
+    expect(new FileCorruption(data).damage({ damage: 'flip' })).toHaveProperty('reason');
     expect(readFileSync(file)).toEqual(CONTENT);
   });
 
   it('hits a file whose hard links are all in the directory', () => {
     writeFileSync(file, CONTENT);
     linkSync(file, `${file}.snapshot`);
-    expect(corruption.damage('flip')).not.toBe(null);
+    expect(corruption.damage({ damage: 'flip' })).toHaveProperty('file');
   });
 
   it('skips a file that is too short', () => {
     writeFileSync(file, CONTENT.subarray(0, SAFE_BYTES));
-    expect(corruption.damage('flip')).toBe(null);
+    expect(corruption.damage({ damage: 'flip' })).toHaveProperty('reason');
   });
 
   it('repeatedly truncates a file that was renamed into place', async () => {
     await writeAside();
     for (let i = 0; i < 3; i++) {
-      const { offset, bytes } = corruption.damage('truncate')!;
+      const { offset, bytes } = corruption.damage({ damage: 'truncate' });
       expect(offset + bytes).toBe(CONTENT.length);
       expect(readFileSync(file)).toEqual(CONTENT.subarray(0, offset));
       expect(corruption.repair()).toEqual(['log']);
@@ -116,12 +163,12 @@ describe('corruption of files at rest', () => {
 
   it('does not overwrite what the program has written since', async () => {
     await writeAside();
-    corruption.damage('truncate');
+    corruption.damage({ damage: 'truncate' });
     appendFileSync(file, 'new');
     const left = readFileSync(file);
     expect(corruption.repair()).toEqual([]);
     expect(readFileSync(file)).toEqual(left);
-    corruption.damage('flip');
+    corruption.damage({ damage: 'flip' });
     rmSync(file);
     expect(corruption.repair()).toEqual([]);
   });

@@ -33,6 +33,11 @@ interface OwnFileSystem {
   readonly slow: SlowDisk;
 }
 
+interface DiskSetup extends Pick<AgentSetup, 'node' | 'directory' | 'needs' | 'user'> {
+  /** See `FileCorruption`. */
+  readonly holdsVolumes?: boolean;
+}
+
 export class NodeDisk {
   /** The node's data directory. */
   readonly dataDirectory: string;
@@ -42,24 +47,20 @@ export class NodeDisk {
   #isFull = false;
   #stallMs = 0;
 
-  private constructor(dataDirectory: string, own: OwnFileSystem | null, user: User | undefined) {
+  private constructor(dataDirectory: string, own: OwnFileSystem | null, { user, holdsVolumes }: DiskSetup) {
     this.#own = own;
     this.#user = user;
     this.dataDirectory = dataDirectory;
-    this.corruption = new FileCorruption(this.dataDirectory);
+    this.corruption = new FileCorruption(dataDirectory, holdsVolumes);
     this.#makeDirectory();
   }
 
-  static async make({
-    node,
-    directory,
-    needs,
-    user,
-  }: Pick<AgentSetup, 'node' | 'directory' | 'needs' | 'user'>): Promise<NodeDisk> {
+  static async make(setup: DiskSetup): Promise<NodeDisk> {
+    const { node, directory, needs } = setup;
     const dataDirectory = dataDirectoryIn(directory, needs);
-    if (!needsOwnFileSystem(needs)) return new NodeDisk(dataDirectory, null, user);
+    if (!needsOwnFileSystem(needs)) return new NodeDisk(dataDirectory, null, setup);
     const image = await DiskImage.make(node, directory);
-    return new NodeDisk(dataDirectory, { image, slow: new SlowDisk(image.mountPoint) }, user);
+    return new NodeDisk(dataDirectory, { image, slow: new SlowDisk(image.mountPoint) }, setup);
   }
 
   /** A file system that the node shares with its machine never loses power, and so needs no sync. */
@@ -137,10 +138,12 @@ export class NodeDisk {
   async cutPower(release: () => Promise<unknown>): Promise<number> {
     const { image } = this.#fileSystem;
     let before = new Map<string, number>();
+    this.corruption.watch.isSuspended = true;
     await image.cutPower(async () => {
       await Promise.all([this.suspendStalls(), release()]);
       before = sizes(this.dataDirectory);
     });
+    this.corruption.watch.isSuspended = false;
     // The heal of a full disk may not have been synced.
     if (!this.#isFull) await freeDisk(image.mountPoint);
     // The directory itself may not have been synced.
@@ -164,6 +167,7 @@ export class NodeDisk {
 
   /** The node has exited. */
   async close(): Promise<void> {
+    this.corruption.watch.stop();
     await this.unslow();
     await this.#own?.image.remove();
   }

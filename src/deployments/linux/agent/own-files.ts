@@ -29,12 +29,22 @@ export function syncPath(path: string): void {
   }
 }
 
+/** Undefined if a running node has just removed or renamed the file. */
+export function unlessGone<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
 function isDirectory(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 function filesBelow(directory: string): { path: string; ino: bigint; nlink: bigint }[] {
-  return readdirSync(directory).flatMap((name) => {
+  return (unlessGone(() => readdirSync(directory)) ?? []).flatMap((name) => {
     const path = join(directory, name);
     const stats = lstatSync(path, { bigint: true, throwIfNoEntry: false });
     if (stats?.isDirectory()) return filesBelow(path);

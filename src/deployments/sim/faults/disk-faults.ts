@@ -13,10 +13,12 @@ import type {
   FillOptions,
   Repair,
 } from '../../../core/cluster.ts';
+import { type DamageOutcome, damageEffect } from '../../../core/faults/corruption/damaged-files.ts';
 import type { NewOp } from '../../../core/history/history.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { Random } from '../../../core/random.ts';
 import type { CheckResult } from '../../../core/verdict/verdict.ts';
+import { DiskCorruption } from '../../../sim/disk-corruption.ts';
 import type { Storage } from '../../../sim/storage.ts';
 import type { SimWorld } from '../../../sim/world.ts';
 import { unsyncedDataResult } from './unsynced-data.ts';
@@ -37,6 +39,9 @@ export class SimDiskFaults implements Required<DiskFaults> {
   readonly #world: SimWorld;
   readonly #switch: NodeSwitch;
   readonly #random: Random;
+  readonly #corruptions: ReadonlyMap<NodeId, DiskCorruption>;
+  /** The run may corrupt files, so what they hold before the load is recorded. */
+  watchesFiles = false;
   #loadStartNs: number | undefined;
   #lastSuccessNs = 0;
 
@@ -44,6 +49,7 @@ export class SimDiskFaults implements Required<DiskFaults> {
     this.#world = world;
     this.#switch = nodes;
     this.#random = world.noise('disk damage');
+    this.#corruptions = new Map(world.nodes.map((node) => [node, new DiskCorruption(this.#disk(node))]));
   }
 
   #disk(node: NodeId): Storage {
@@ -52,6 +58,8 @@ export class SimDiskFaults implements Required<DiskFaults> {
 
   /** What nodes write when they first start says nothing about their use of the disks under load. */
   onOperation({ type, process }: NewOp): void {
+    if (this.#loadStartNs === undefined && this.watchesFiles)
+      for (const corruption of this.#corruptions.values()) corruption.onLoadStart();
     this.#loadStartNs ??= this.#world.nowNs;
     if (type === 'ok' && process !== 'nemesis') this.#lastSuccessNs = this.#world.nowNs;
   }
@@ -71,17 +79,20 @@ export class SimDiskFaults implements Required<DiskFaults> {
     return running.map((node) => this.#disk(node));
   }
 
-  corrupt(nodes: readonly NodeId[], damage: DiskDamage): Effect {
+  corrupt(nodes: readonly NodeId[], damage: DiskDamage, file?: string): Effect {
     const down = nodes.filter((node) => this.#switch.isDown(node));
     for (const node of down) this.#switch.end(node);
-    const found = down.map((node) => [node, this.#disk(node).damage(damage, this.#random)] as const);
-    const damaged = found.filter(([, each]) => each !== null);
-    const bytes = damaged.reduce((sum, [, each]) => sum + each!.bytes, 0);
-    return { count: bytes, evidence: { bytesDamaged: bytes, damaged: Object.fromEntries(damaged) } };
+    const outcomes = down.map((node): DamageOutcome => {
+      const outcome = this.#corruptions.get(node)!.damage({ damage, file }, this.#random);
+      // Evidence is part of the trace hash, and the stored runs of `Env` programs have no reason.
+      const isSilent = 'reason' in outcome && file === undefined && !this.#disk(node).isStrict;
+      return [node, isSilent ? {} : outcome];
+    });
+    return damageEffect(outcomes);
   }
 
   repair(nodes: readonly NodeId[]): Repair {
-    const files = nodes.map((node) => [node, this.#disk(node).repair()] as const);
+    const files = nodes.map((node) => [node, this.#corruptions.get(node)!.repair()] as const);
     const repaired = files.filter(([, names]) => names.length > 0);
     return {
       count: 0,

@@ -4,6 +4,7 @@ import { scaled } from '../../../../test/tiers.ts';
 import type { FileStep } from '../../../core/cluster.ts';
 import type { NodeEvent } from '../../../core/node-event.ts';
 import { KeyedRandom } from '../../../core/random.ts';
+import { DiskCorruption } from '../../../sim/disk-corruption.ts';
 import { SimWorld, type WorldOptions } from '../../../sim/world.ts';
 import { seedDataDirectory } from '../../data-directory.ts';
 import { type Program, runEvents, startProgram } from './testing/program.ts';
@@ -287,9 +288,10 @@ describe('disk faults:', () => {
     fs.mkdirSync('d');
     fs.writeFileSync('d/t', 'content', { flush: true });
     fs.renameSync('d/t', 'd/f');
-    expect(storage.damage('flip', new KeyedRandom(1, 'damage'))?.file).toBe('d/f');
+    const corruption = new DiskCorruption(storage);
+    expect(corruption.damage({ damage: 'flip' }, new KeyedRandom(1, 'damage')).file).toBe('d/f');
     expect(listing(fs)).not.toBe('d/ d/f=content');
-    expect([storage.repair(), listing(fs)]).toEqual([['d/f'], 'd/ d/f=content']);
+    expect([corruption.repair(), listing(fs)]).toEqual([['d/f'], 'd/ d/f=content']);
   });
 
   it('a wiped data directory is seeded again, and no other', () => {

@@ -78,6 +78,7 @@ export class MountSources {
   #newVolume(name: string, machine: Machine | null): Source {
     const tree = this.#tree;
     const storage = machine?.storage ?? tree.shared.storage;
+    if (machine !== null) storage.holdsVolumes = true;
     const disk: Volume = { storage, machine, deviceNumber: tree.shared.deviceNumber };
     // `FileUse` counts what has a claim without a machine as shared by nodes.
     const volume = machine === null ? new Claim(disk) : disk;

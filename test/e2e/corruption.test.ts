@@ -1,4 +1,4 @@
-/** Misdirected and lost writes in simulated runs. */
+/** Aimed corruption, and misdirected and lost writes, in simulated runs. */
 
 import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
@@ -10,9 +10,9 @@ const catalog = new Catalog();
 const KINDS = ['misdirected-write', 'lost-write'];
 const BASE = { target: 'raft', nemeses: ['disk-corrupt'], timeLimitS: 6, rate: 50 };
 
-async function simulate(nemesisTargets: readonly string[], nemesisIntervalS = 0.5) {
+async function simulate(nemesisTargets: readonly string[], nemesisIntervalS = 0.5, more = {}) {
   const scenario = await resolveScenario(
-    { ...BASE, recoveryS: 3, seed: 1, nemesisTargets, nemesisIntervalS },
+    { ...BASE, recoveryS: 3, seed: 1, nemesisTargets, nemesisIntervalS, ...more },
     catalog,
   );
   const outcome = await run({ scenario, catalog });
@@ -28,7 +28,15 @@ it.each(KINDS)('raft survives %s, and the files are repaired', async (kind) => {
   expect(faults.some(({ evidence }) => Object.keys(evidence.repaired ?? {}).length > 0)).toBe(true);
 });
 
-it('they are injected only if named, also in a soak', async () => {
+it('a pattern that matches no file leaves the verdict unknown, and the reason lists the files', async () => {
+  const more = { timeLimitS: 1, recoveryS: 1, nemesisOptions: { file: '*.blk' } };
+  const { valid, reasons, faults } = await simulate([], 0.2, more);
+  expect(valid).toBe('unknown');
+  expect(reasons.join()).toMatch(/no file matches "\*\.blk"; the files are \w/);
+  expect(faults.at(-1).evidence.isAimMissed).toBe(true);
+});
+
+it('misdirected and lost writes are injected only if named, also in a soak', async () => {
   expect((await simulate([], 0.1)).kinds).toEqual(new Set(['flip', 'truncate']));
   const scenarios = await Promise.all(Array.from({ length: 50 }, (_, seed) => swarm(BASE, seed, catalog)));
   const targets = new Set(scenarios.flatMap(({ nemesisTargets }) => nemesisTargets));
