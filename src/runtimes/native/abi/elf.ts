@@ -4,9 +4,10 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { readLong } from './words.ts';
 
 const HEADER = { entry: 24, sectionsAt: 40, sectionCount: 60, namesSection: 62, bytes: 64 } as const;
-const SECTION = { name: 0, address: 16, offset: 24, size: 32, link: 40, bytes: 64 } as const;
+const SECTION = { name: 0, flags: 8, address: 16, offset: 24, size: 32, link: 40, bytes: 64 } as const;
 const SYMBOL = { name: 0, info: 4, section: 6, address: 8, size: 16, bytes: 24 } as const;
 const STT_FUNC = 2;
+const SHF_EXECINSTR = 4;
 
 export interface FileRange {
   readonly offset: number;
@@ -16,6 +17,7 @@ export interface FileRange {
 export interface Section extends FileRange {
   readonly address: number;
   readonly link: number;
+  readonly isCode: boolean;
 }
 
 export interface FunctionSymbol {
@@ -58,6 +60,7 @@ export class ElfFile {
       offset: readLong(each, SECTION.offset),
       length: readLong(each, SECTION.size),
       link: each.readUInt32LE(SECTION.link),
+      isCode: (each.readUInt32LE(SECTION.flags) & SHF_EXECINSTR) !== 0,
     }));
     const names = this.content(this.#sections[header.readUInt16LE(HEADER.namesSection)]);
     this.#names = entries.map((each) => textAt(names, each.readUInt32LE(SECTION.name)));
@@ -67,11 +70,15 @@ export class ElfFile {
     return this.#sections[this.#names.indexOf(name)];
   }
 
-  /** A missing section is empty. */
-  content({ offset, length }: FileRange = { offset: 0, length: 0 }): Buffer {
+  get codeSections(): Section[] {
+    return this.#sections.filter(({ isCode }) => isCode);
+  }
+
+  /** A missing section is empty. The result is a part of `buffer`, if there is one. */
+  content({ offset, length }: FileRange = { offset: 0, length: 0 }, buffer?: Buffer): Buffer {
     if (!(offset >= 0 && length >= 0 && offset + length <= this.#size))
       throw new RangeError('a part of the ELF file lies outside it');
-    const bytes = Buffer.alloc(length);
+    const bytes = buffer?.subarray(0, length) ?? Buffer.alloc(length);
     readSync(this.#fd, bytes, 0, length, offset);
     return bytes;
   }
