@@ -428,6 +428,8 @@ export interface TraceView {
   firstDifference(other: TraceView): number;
   /** A human-readable description of an entry. */
   describe(index: number): string;
+  /** Which node and program caused the first difference, which is at `index`, and why, if that is known. */
+  explainDifference?(other: TraceView, index: number): string;
 }
 
 /** Extends a heal by the time that servers need to start, which then does not count against `--recovery`. */

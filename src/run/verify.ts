@@ -5,7 +5,7 @@ import { run } from '../run.ts';
 export interface Verification {
   readonly same: boolean;
   readonly traceHash: string;
-  /** The first event that differs, if one does. */
+  /** The node, program and reason as far as they are known, and the first event that differs, if one does. */
   readonly difference?: string;
 }
 
@@ -17,6 +17,7 @@ export async function verify(first: RunOutcome, request: RunRequest): Promise<Ve
   const [a, b] = [first.trace!, second.trace!];
   if (a.hash === b.hash) return { same: true, traceHash: a.hash };
   const at = a.firstDifference(b);
-  const difference = `event ${at} differs: first ${a.describe(at)}; then ${b.describe(at)}`;
+  const event = `event ${at} differs: first ${a.describe(at)}; then ${b.describe(at)}`;
+  const difference = [a.explainDifference?.(b, at) ?? [], event].flat().join('; ');
   return { same: false, traceHash: a.hash, difference };
 }

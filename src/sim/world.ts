@@ -191,6 +191,7 @@ export class SimWorld {
       onPowerOff: null,
     };
     this.#machines.set(id, machine);
+    this.trace.addMachine(machine);
     return machine;
   }
 
@@ -493,7 +494,8 @@ export class SimWorld {
     event.settle();
     this.eventCount++;
     const index = process.machine.index;
-    this.trace.add(event.timeNs, event.from === null ? KIND.callback : KIND.deliver, index, event.digest);
+    const kind = event.from === null ? KIND.callback : KIND.deliver;
+    this.trace.add(event.timeNs, kind, index, event.digest, event.from);
     this.#turn = this.eventCount;
     this.#event = event;
     this.#onTurn?.(event.asTurn(this.#turn));

@@ -88,7 +88,9 @@ describe.concurrent('a faulty system', () => {
     const user = new InProcessUser({ 'unrepeatable.ts': UNREPEATABLE });
     const { exitCode, stdout } = await user.run('test ./unrepeatable.ts -t 1 -s 1 --verify --no-report');
     expect(stdout).toMatch(/^UNKNOWN/);
-    expect(stdout).toMatch(/\? the run does not replay: event \d+ differs: first .*; then /);
+    expect(stdout).toMatch(
+      /\? the run does not replay: .*the reason is not known; event \d+ differs: first .*; then /,
+    );
     expect(exitCode).toBe(2);
   });
 });

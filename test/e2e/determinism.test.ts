@@ -62,6 +62,6 @@ describe('verification', () => {
     const other = { ...scenario, seed: 2 };
     const { same, difference } = await verify(first, { scenario: other, catalog });
     expect(same).toBe(false);
-    expect(difference).toMatch(/^event \d+ differs: first \w+ at \d+\.\d+ ms, process -?\d+.*; then \w+ at /);
+    expect(difference).toMatch(/not known; event \d+ differs: first \w+ at \d+\.\d+ ms, .*; then \w+ at /);
   });
 });

@@ -135,7 +135,7 @@ it('a soak is unknown if the stored run differs from the seed that failed', asyn
   const { valid, seeds } = await user.runJson(`soak ./drifting.mjs ${SHORT} --nemesis none --seeds 3 -j 1`);
   expect(valid).toBe('unknown');
   expect(seeds).toMatchObject([{ valid: 'unknown', verified: false }]);
-  expect(seeds[0].reasons[0]).toMatch(/^the run does not replay: event \d+ differs/);
+  expect(seeds[0].reasons[0]).toMatch(/^the run does not replay: .*; event \d+ differs/);
   const { stdout } = await user.run(`soak ./drifting.mjs ${SHORT} --nemesis none --seeds 3 -j 1`);
   expect(stdout).toMatch(/seen, but not proven: .*crash/);
 });
