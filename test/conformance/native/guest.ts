@@ -32,9 +32,9 @@ export class Scratch {
   }
 
   /** Returns the path of the program. It may include the headers in the directory `headers`. */
-  compile(name, source, headers = '.') {
+  compile(name, source, headers = '.', flags = []) {
     const program = path.join(this.directory, name);
-    const options = ['-D_GNU_SOURCE', '-w', '-pthread', '-I', headers, '-o', program];
+    const options = ['-D_GNU_SOURCE', '-w', '-pthread', '-I', headers, '-o', program, ...flags];
     execFileSync('cc', [...options, '-x', 'c', '-', '-lrt', '-ldl'], { input: source, stdio: 'pipe' });
     return program;
   }

@@ -11,6 +11,7 @@ import { longs, PAGE_BYTES, roundedToPages } from '../abi/words.ts';
 import { type Segment, SharedMemory } from '../guest/address-space.ts';
 import { always, type Handlers, type Outcome, PASS, type Result, unsupported } from '../guest/outcome.ts';
 import { seedRandomDevice } from '../guest/random-device.ts';
+import { trapInMapping } from '../guest/random-traps.ts';
 import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { hostRefuses } from '../tracer/host.ts';
@@ -60,12 +61,19 @@ function privateView(memory: SharedMemory): SharedMemory {
   return new SharedMemory(() => memory.release());
 }
 
+/** Changing such code cannot reach its file. */
+function isPrivateCode({ access, flags }: Mapping): boolean {
+  return (access & PROT.EXEC) !== 0 && (flags & MAP.SHARED) === 0;
+}
+
 function mapRealFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   const { path, isOfImage = false } = thread.process.machine.kernel.files.attributes(file.entry).unread!;
   const start = map(thread, mapping, null, { path, isWritable: false });
   if (start < 0 || (mapping.access & PROT.EXEC) === 0) return start;
   if (!isOfImage) thread.process.machine.codeFiles.add(path);
-  if ((mapping.flags & MAP.SHARED) === 0) seedRandomDevice(thread.tracee, file.path, path, mapping, start);
+  if (!isPrivateCode(mapping)) return start;
+  trapInMapping(thread, { name: file.path, realPath: path, isCopy: false }, mapping, start);
+  seedRandomDevice(thread.tracee, file.path, path, mapping, start);
   return start;
 }
 
@@ -84,10 +92,11 @@ function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   const memory = (mapping.flags & MAP.SHARED) === 0 ? privateView(mirror.memory) : mirror.memory;
   memory.retain();
   try {
-    return map(thread, mapping, memory, {
-      path: pathOfOwn(mirror.fd),
-      isWritable: mode === OPEN.O_RDWR,
-    });
+    const realPath = pathOfOwn(mirror.fd);
+    const start = map(thread, mapping, memory, { path: realPath, isWritable: mode === OPEN.O_RDWR });
+    if (start >= 0 && isPrivateCode(mapping))
+      trapInMapping(thread, { name: file.path, realPath, isCopy: true }, mapping, start);
+    return start;
   } finally {
     memory.release();
   }

@@ -1,5 +1,6 @@
-/** The parts of a guest's memory that it shares with other processes or with a file. */
+/** The parts of a guest's memory that it shares with other processes or with a file, and its replaced code. */
 import type { Credentials } from '../../../sim/kernel/credentials.ts';
+import type { RandomInstruction } from '../abi/random-instructions.ts';
 import { FutexTable, type FutexWord } from './futexes.ts';
 
 /** What shared mappings refer to. `onRelease` is called when nothing does any more. */
@@ -40,6 +41,8 @@ export interface Region {
 }
 
 export class AddressSpace {
+  /** The instructions that breakpoints replace, by the address that follows each. */
+  readonly randomTraps = new Map<number, RandomInstruction>();
   readonly #futexes = new FutexTable();
   #regions: readonly Region[] = [];
   #processCount = 1;
@@ -48,6 +51,7 @@ export class AddressSpace {
   copy(): AddressSpace {
     const copy = new AddressSpace();
     for (const region of this.#regions) copy.add(region);
+    for (const [address, instruction] of this.randomTraps) copy.randomTraps.set(address, instruction);
     return copy;
   }
 
@@ -72,6 +76,8 @@ export class AddressSpace {
   }
 
   remove(start: number, end: number): void {
+    for (const after of this.randomTraps.keys())
+      if (start < after && after <= end) this.randomTraps.delete(after);
     const hit = this.within(start, end);
     if (hit.length === 0) return;
     const rests = hit

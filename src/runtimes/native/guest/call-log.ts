@@ -11,6 +11,7 @@ import type { Thread } from './thread.ts';
 const ARGUMENTS_SHOWN = 4;
 const ADDRESS_MIN = 0x10_000;
 const TEXT_CHARS_MAX = 80;
+const STANDARD_STREAMS: readonly number[] = [1, 2];
 
 /** An argument that points to data. A buffer or a vector has its length in the next one. */
 interface Payload {
@@ -54,18 +55,37 @@ function spansOf({ tracee: { registers }, memory }: Thread, { at, form }: Payloa
   return memory.spans(readLong(header, 16), readLong(header, 24));
 }
 
-/** The first bytes of the data, quoted. Undefined if the guest's addresses are invalid. */
-function quotedData(thread: Thread, payload: Payload, bytesMax: number): string | undefined {
-  const text = attempt(() => {
-    let room = Math.min(bytesMax, TEXT_CHARS_MAX);
+/** The first bytes of the data. Undefined if the guest's addresses are invalid. */
+function dataOf(thread: Thread, payload: Payload, bytesMax: number): Buffer | undefined {
+  const data = attempt(() => {
+    let room = bytesMax;
     const spans = spansOf(thread, payload).map(({ address, length }) => {
       const shown = Math.max(0, Math.min(length, room));
       room -= shown;
       return { address, length: shown };
     });
-    return thread.memory.gather(spans).toString('latin1');
+    return thread.memory.gather(spans);
   });
-  return text instanceof Errno ? undefined : JSON.stringify(text);
+  return data instanceof Errno ? undefined : data;
+}
+
+function quotedData(thread: Thread, payload: Payload, bytesMax: number): string | undefined {
+  const data = dataOf(thread, payload, Math.min(bytesMax, TEXT_CHARS_MAX));
+  return data && JSON.stringify(data.toString('latin1'));
+}
+
+/** The data that a call has written, and as `text` its paths or what it has printed. */
+export function callInputs(thread: Thread, result: number): { data?: Buffer; text?: string } {
+  const { tracee, memory } = thread;
+  const name = nameOfCall(thread.call);
+  const payload = PAYLOADS[name];
+  const data = payload?.isOutput === false && result > 0 ? dataOf(thread, payload, result) : undefined;
+  if (data !== undefined)
+    return STANDARD_STREAMS.includes(tracee.registers.argument(0))
+      ? { data, text: data.toString() }
+      : { data };
+  const paths = STRINGS[name]?.map((at) => attempt(() => memory.string(tracee.registers.argument(at))));
+  return paths === undefined ? {} : { text: paths.filter((each) => typeof each === 'string').join(' ') };
 }
 
 function formatArgument(thread: Thread, name: string, index: number): string {

@@ -13,6 +13,7 @@ import { isFailedProbe } from './library-probes.ts';
 import { GuestLimits } from './limits.ts';
 import type { GuestMachine } from './machine.ts';
 import { Blocked, type Outcome, PASS, type Result, unsupported, type Wait } from './outcome.ts';
+import { emulateRandom } from './random-traps.ts';
 import { SpinWatch } from './spin-watch.ts';
 import type { Thread } from './thread.ts';
 import { emulateCounter } from './time-stamp-counter.ts';
@@ -22,6 +23,8 @@ const CALL_NS = 1000;
 const CLOCK_READ_NS = 200;
 /** After so many reads of the clock without a system call, a thread stops, so that it can be preempted. */
 const CLOCK_READS_MAX = 200;
+/** The same for `RDRAND`, which takes no time otherwise. A loop that waits may use it for its backoff. */
+const RANDOM_READS_MAX = 1000;
 /** Time must pass for a program that polls a path which looks like one of the loader's. */
 const FREE_PROBES_MAX = 1000;
 const SYSCALL_BYTES = 2;
@@ -45,6 +48,9 @@ export class Dispatcher {
   run(thread: Thread): void {
     for (let probes = 0; this.#reachCall(thread); probes++) {
       const outcome = this.#handle(thread);
+      const isWaiting = outcome instanceof Blocked;
+      if (thread.hasEnded || isWaiting || outcome === PASS)
+        this.#machine.shared.calls?.onCall(thread, undefined, isWaiting ? outcome.wait.deadline?.ns : 0);
       if (thread.hasEnded) return;
       if (probes < FREE_PROBES_MAX && isFailedProbe(thread, outcome)) {
         this.#machine.clock.monotonicNs -= CALL_NS;
@@ -52,7 +58,7 @@ export class Dispatcher {
         thread.tracee.registers.setResult(-errnoNumber(NOT_FOUND.code));
         continue;
       }
-      if (outcome instanceof Blocked) this.#advance(thread, outcome.wait, false);
+      if (isWaiting) this.#advance(thread, outcome.wait, false);
       else if (outcome === PASS) thread.isPassing = true;
       else this.#finish(thread, outcome ?? 0);
       return;
@@ -100,12 +106,15 @@ export class Dispatcher {
       page[CLOCK_PAGE.epochS] = EPOCH_S;
       page[CLOCK_PAGE.readNs] = CLOCK_READ_NS;
       page[CLOCK_PAGE.readsLeft] = CLOCK_READS_MAX;
-      let status = this.#spinWatch.resume(thread, signal);
-      while (status === STOP.trap && shared.breakpoints?.onTrap(thread))
-        status = this.#spinWatch.resume(thread, 0);
+      const status = this.#resume(thread, signal);
       clock.monotonicNs = page[CLOCK_PAGE.monotonicNs]! + CALL_NS;
       if (status === STOP.call) return true;
+      if (status === 'preempted') return false;
       if (status === 'spins') {
+        shared.calls?.addHazard(
+          thread.process,
+          'waits in a spin loop, whose number of rounds depends on the host',
+        );
         thread.yieldInSpin();
         return false;
       }
@@ -116,6 +125,17 @@ export class Dispatcher {
       signal = thread.process.signals.onStop(thread, signalOf(status));
       if (thread.hasEnded) return false;
     }
+  }
+
+  /** Runs the thread past the simulator's own breakpoints. */
+  #resume(thread: Thread, signal: number): number | 'spins' | 'preempted' {
+    let status = this.#spinWatch.resume(thread, signal);
+    for (let reads = 0; status === STOP.trap; status = this.#spinWatch.resume(thread, 0)) {
+      if (this.#machine.shared.breakpoints?.onTrap(thread)) continue;
+      if (!emulateRandom(thread)) break;
+      if (++reads === RANDOM_READS_MAX) return 'preempted';
+    }
+    return status;
   }
 
   #advance(thread: Thread, wait: Wait, isRetry: boolean): void {
@@ -167,10 +187,12 @@ export class Dispatcher {
 
   #finish(thread: Thread, result: Result): void {
     const value = result instanceof Errno ? -errnoNumber(result.code) : result;
-    const { scheduler, calls } = this.#machine;
+    const { scheduler, calls, shared } = this.#machine;
     scheduler.record(thread.id);
     scheduler.record(thread.call);
-    if (value < 0 || !calls.returningAddresses.has(thread.call)) scheduler.record(value);
+    const isAddress = value >= 0 && calls.returningAddresses.has(thread.call);
+    if (!isAddress) scheduler.record(value);
+    shared.calls?.onCall(thread, isAddress ? undefined : value);
     if (result instanceof Errno) this.#machine.refusals.onError(thread, result);
     this.#log?.onResult(thread, result);
     thread.tracee.registers.setResult(value);

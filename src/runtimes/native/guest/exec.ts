@@ -18,6 +18,7 @@ import type { Located } from './guest-files.ts';
 import { finishLoading, type Program, parseProgram } from './loader.ts';
 import { type Result, unsupported } from './outcome.ts';
 import { assumeProgram } from './privileges.ts';
+import { trapInProgram } from './random-traps.ts';
 import { abandonMutexes, setRobustList } from './robust-mutexes.ts';
 import type { Thread } from './thread.ts';
 
@@ -168,10 +169,12 @@ function replaceImage(thread: Thread, executable: Executable, invocation: Invoca
   if (!isLoaded) unsupported(`the segments of ${path} cannot be mapped`);
   process.image = { file: path, argv, environment };
   const start = rest?.program.interpreter === undefined ? entry : rest.program.entry;
-  process.machine.shared.breakpoints?.onExec(process, invocation.file, realFile, start);
   thread.rename(script.slice(script.lastIndexOf('/') + 1));
   process.space.leave();
   process.space = new AddressSpace();
+  const realPath = realFile ?? rest!.file;
+  trapInProgram(thread, { name: path, realPath, isCopy: realFile === undefined }, start);
+  process.machine.shared.breakpoints?.onExec(process, invocation.file, realFile, start);
   thread.exitFutex = 0;
   setRobustList(thread, 0);
   process.stopTimers();

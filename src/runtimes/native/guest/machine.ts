@@ -1,5 +1,6 @@
 /** What the native programs on one incarnation of a node share. */
 import type { Random } from '../../../core/random.ts';
+import { Entropy } from '../../../sim/kernel/entropy.ts';
 import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
 import type { Process } from '../../../sim/process.ts';
@@ -30,6 +31,8 @@ export class GuestMachine {
   readonly mirrors: FileMirrors;
   /** Draws the order in which the changed pages of a mapped file are written. */
   readonly pageOrder: Random;
+  /** Of `RDRAND`. It is apart from the kernel's, so that a value which a program discards changes nothing. */
+  readonly cpuEntropy: Entropy;
   readonly ipc: IpcObjects;
   readonly refusals: Refusals;
   readonly shared: SharedState;
@@ -55,6 +58,7 @@ export class GuestMachine {
     this.stack = kernel.network.stackOf(incarnation.machine);
     this.clock = new GuestClock(kernel.world, incarnation);
     this.pageOrder = kernel.world.noise(`pages ${incarnation.machine.label}`);
+    this.cpuEntropy = new Entropy(kernel.world, `the CPU of ${incarnation.machine.label}`);
     this.scheduler = new Scheduler(this);
   }
 

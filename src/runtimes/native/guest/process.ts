@@ -223,6 +223,7 @@ export class GuestProcess implements TaskProgram {
     const { machine, leader } = this;
     this.ending ??= { signal: SIG.KILL };
     for (const thread of this.threads) abandonMutexes(thread);
+    machine.shared.calls?.onEnd(this);
     machine.host.call('kill', leader.id, SIG.KILL);
     // The leader can be reaped only after all other threads.
     for (const thread of this.threads.splice(0)) {

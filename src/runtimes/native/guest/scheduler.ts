@@ -98,6 +98,7 @@ export class Scheduler {
     shared.runningThread = thread;
     kernel.world.actions?.operations.onThread(thread);
     this.running = thread;
+    shared.calls?.onTurn();
     const startNs = clock.monotonicNs;
     this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
     try {

@@ -3,6 +3,7 @@ import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { Machine } from '../../../sim/process.ts';
 import type { Segment } from './address-space.ts';
 import type { Breakpoints } from './breakpoints.ts';
+import { CallRecord } from './call-record.ts';
 import { FileLocks } from './locks.ts';
 import { FileMirrors } from './mirrors.ts';
 import { Preemption } from './preemption.ts';
@@ -32,6 +33,8 @@ export class SharedState {
   readonly codeFiles = new Set<string>();
   /** Of each machine on which a native program has run. */
   readonly refusals = new Map<Machine, Refusals>();
+  /** Set if the trace is recorded. */
+  readonly calls: CallRecord | undefined;
   /** Set during its turn. */
   runningThread: Thread | undefined;
   /** Set if functions are watched. */
@@ -42,6 +45,8 @@ export class SharedState {
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
     this.preemption = new Preemption(kernel.world.noise('preemption'));
+    const { trace } = kernel.world;
+    if (trace.isRecording) trace.programs = this.calls = new CallRecord(trace);
     kernel.containers.flush = () => this.mirrors.collectAll();
     kernel.onClose(() => {
       for (const { objects } of this.#ipc.values()) objects.release(kernel);

@@ -17,6 +17,9 @@ export const REGISTER = {
   fsBase: 21,
 } as const;
 
+/** The indices of `rax`, `rcx`, `rdx`, `rbx`, `rsp`, `rbp`, `rsi`, `rdi` and `r8` to `r15`. */
+export const BY_NUMBER: readonly number[] = [10, 11, 12, 5, 19, 4, 13, 14, 9, 8, 7, 6, 3, 2, 1, 0];
+
 const ARGUMENTS = [REGISTER.rdi, REGISTER.rsi, REGISTER.rdx, REGISTER.r10, REGISTER.r8, REGISTER.r9] as const;
 const BYTES = 216;
 const WORD = 2 ** 32;
@@ -32,6 +35,11 @@ export class Registers {
   set(register: number, value: number): void {
     this.#halves[2 * register] = value;
     this.#halves[2 * register + 1] = Math.floor(value / WORD);
+  }
+
+  /** A view, for values that a number cannot hold. */
+  bytesOf(register: number): Buffer {
+    return this.bytes.subarray(8 * register, 8 * register + 8);
   }
 
   argument(index: number): number {
