@@ -138,8 +138,10 @@ export class Trace implements TraceView {
     );
     const reason =
       hazards.size === 0 ? 'the reason is not known' : `possible reason: ${[...hazards].join(', or ')}`;
-    if (divergence)
-      return `${divergence.program} on node ${divergence.node} diverged: ${divergence.observation}; ${reason}`;
+    if (divergence !== undefined) {
+      const { program, node, observation } = divergence;
+      return `${program} on node ${node} diverged: ${observation}; ${reason}`;
+    }
     return nodes.length === 0
       ? reason
       : `${nodes.map((node) => this.#withPrograms(node)).join(' or ')} diverged; ${reason}`;

@@ -1,4 +1,4 @@
-/** Reads the bounds of functions from `.eh_frame`, which stripping keeps. A static program has no index of it. */
+/** Reads the bounds of functions from `.eh_frame`. Stripping keeps it, and static programs lack its index. */
 import { type ElfFile, textAt } from './elf.ts';
 
 /** `DW_EH_PE_pcrel | DW_EH_PE_sdata4`, which compilers use unless a program exceeds 2 GiB. */

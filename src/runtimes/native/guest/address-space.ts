@@ -1,4 +1,4 @@
-/** The parts of a guest's memory that it shares with other processes or with a file, and its replaced code. */
+/** The parts of a guest's memory that it shares with other processes or a file, and its replaced code. */
 import type { Credentials } from '../../../sim/kernel/credentials.ts';
 import type { RandomInstruction } from '../abi/random-instructions.ts';
 import { FutexTable, type FutexWord } from './futexes.ts';

@@ -1,6 +1,6 @@
 /**
  * C++'s `std::random_device` chooses `RDSEED`, `RDRAND` or a system call by the host's CPU. Wherever a guest
- * maps libstdc++, the function that returns a value is replaced, so that the values are the same on each host.
+ * maps libstdc++, the function that returns a value is replaced, so that each host gets the same values.
  */
 import { statSync } from 'node:fs';
 import { type FileRange, findFunction } from '../abi/elf.ts';

@@ -81,7 +81,7 @@ function cached(realPath: string): RandomInstructions {
   return FOUND.get(key)!;
 }
 
-/** The breakpoint is the last byte, so the first is free for one of coverage, and the thread stops at the end. */
+/** The breakpoint comes last, so the thread stops at the end, and coverage can use the first byte. */
 function trap({ tracee, process }: Thread, address: number, instruction: RandomInstruction): void {
   const end = address + instruction.length;
   for (let at = address; at < end; at++) writeCode(tracee, at, at === end - 1 ? INT3 : NOP);
