@@ -16,6 +16,7 @@ import {
   type MaybePromise,
   majorityOf,
   type Nemesis,
+  type NemesisOptions,
   type NodeId,
   nextOp,
   once,
@@ -47,14 +48,22 @@ const LAST_WAIT_MS = 5000;
 const JOIN_RATIO = 0.4;
 const WIPE_RATIO = 0.5;
 
+type Choices = Pick<NemesisOptions, 'targets' | 'declared'>;
+
+interface ChangeValue {
+  readonly nodes: readonly NodeId[];
+  readonly waitMs?: number;
+  readonly progress?: number;
+}
+
 /** `away`: the nodes whose removal was requested and that have not rejoined. */
 class MembershipChanges implements Generator {
-  readonly #targets: readonly string[];
+  readonly #choices: Choices;
   readonly #removed: readonly NodeId[];
   readonly #wiped: readonly NodeId[];
 
-  constructor(targets: readonly string[], away: readonly NodeId[] = [], wiped: readonly NodeId[] = []) {
-    this.#targets = targets;
+  constructor(choices: Choices, away: readonly NodeId[] = [], wiped: readonly NodeId[] = []) {
+    this.#choices = choices;
     this.#removed = away;
     this.#wiped = wiped;
   }
@@ -68,7 +77,7 @@ class MembershipChanges implements Generator {
 
   update(_: Context, { op }: GeneratorEvent): Generator {
     const hasRejoined = op.f === JOIN && op.type === 'info' && op.error === undefined;
-    return hasRejoined ? new MembershipChanges(this.#targets) : this;
+    return hasRejoined ? new MembershipChanges(this.#choices) : this;
   }
 
   #next({ cluster, random }: Context): Invocation {
@@ -82,29 +91,32 @@ class MembershipChanges implements Generator {
   }
 
   get #mayWipe(): boolean {
-    return selectorsFrom(this.#targets, REJOIN_MODES).includes('wiped');
+    const { targets, declared } = this.#choices;
+    return !declared?.keepsDisks && selectorsFrom(targets, REJOIN_MODES).includes('wiped');
   }
 
   /** The members that can be removed now. */
   #leaving({ cluster, random }: Pick<Context, 'cluster' | 'random'>): readonly NodeId[] {
-    const { nodes } = cluster;
+    const { targets, declared } = this.#choices;
+    const nodes = cluster.nodes.filter(({ id }) => declared?.members.includes(id) ?? true);
     const removable = nodes.length - majorityOf(nodes.length) - this.#removed.length;
     const members = nodes.filter((node) => !this.#removed.includes(node.id));
-    const selector = random.pick(selectorsFrom(this.#targets, SELECTORS));
+    const selector = random.pick(selectorsFrom(targets, SELECTORS));
     return victims(selector, { nodes: members }, random).slice(0, removable);
   }
 
   #after({ f, value }: Invocation): Generator {
     const { nodes } = value as { nodes: readonly NodeId[] };
     if (f === JOIN) return this;
-    if (f === WIPE) return new MembershipChanges(this.#targets, this.#removed, [...this.#wiped, ...nodes]);
-    return new MembershipChanges(this.#targets, [...this.#removed, ...nodes], this.#wiped);
+    if (f === WIPE) return new MembershipChanges(this.#choices, this.#removed, [...this.#wiped, ...nodes]);
+    return new MembershipChanges(this.#choices, [...this.#removed, ...nodes], this.#wiped);
   }
 }
 
 /** Wipes only nodes whose removal is confirmed: a correct system need not survive the wipe of a member. */
 function wipe(nodes: readonly NodeId[], { faults, view }: Cluster): MaybePromise<Effect> {
   const { process, members } = faults;
+  if (members!.wipe !== undefined) return members!.wipe(nodes);
   const gone = nodes.filter((node) => members!.away.includes(node));
   const up = view.nodes.filter(({ id, state }) => gone.includes(id) && state !== 'down').map(({ id }) => id);
   return whenDone(process!.kill(up), () =>
@@ -117,25 +129,32 @@ const membership: Nemesis = {
   summary: 'removes nodes from the cluster and adds them back, with their old disk or an empty one',
   needs: ['membership', 'process.kill'],
   faults: [
-    { begin: LEAVE, end: JOIN, kind: 'membership', variant: 'leave' },
+    { begin: LEAVE, end: JOIN, kind: 'membership', variant: 'leave', healSettings: ['progress'] },
     { begin: WIPE, end: JOIN, kind: 'membership', variant: 'wipe' },
   ],
   endsLast: true,
   // Only a minority is removed.
   nodesMin: 3,
   targets: { ...SELECTORS, ...REJOIN_MODES },
-  settings: { waitMs: 'how long other faults wait for the change to complete, in milliseconds' },
-  generator: ({ intervalMs, targets }) => aboutEvery(intervalMs, new MembershipChanges(targets)),
+  settings: {
+    waitMs: 'how long other faults wait for the change to complete, in milliseconds',
+    progress:
+      'for a declared cluster, in place of `waitMs`: that wait as a share of the rehearsed removal and return',
+  },
+  generator: (options) => aboutEvery(options.intervalMs, new MembershipChanges(options)),
   finalGenerator: () =>
     once(({ cluster }: Context) => ({
       f: JOIN,
       value: { nodes: cluster.nodes.map((node) => node.id), waitMs: LAST_WAIT_MS },
     })),
   invoke(op, cluster) {
-    const { nodes, waitMs = LAST_WAIT_MS } = op.value as { nodes: readonly NodeId[]; waitMs?: number };
+    const { nodes, waitMs = LAST_WAIT_MS, progress } = op.value as ChangeValue;
     const members = cluster.faults.members!;
     if (op.f === WIPE) return wipe(nodes, cluster);
-    return op.f === LEAVE ? members.leave(nodes, waitMs) : members.join(nodes, waitMs);
+    const wish = op.f === LEAVE ? 'leave' : 'join';
+    const rehearsedMs = members.rehearsedMs?.[wish];
+    const isAimed = progress !== undefined && rehearsedMs !== undefined;
+    return members[wish](nodes, isAimed ? Math.round(progress * rehearsedMs) : waitMs);
   },
 };
 

@@ -66,6 +66,7 @@ export const CLUSTER_FIELDS = {
   ),
   followLeader: v.optional(flag),
   init: v.optional(STEPS),
+  isMember: v.optional(STEPS),
   leave: v.optional(STEPS),
   beforeJoin: v.optional(STEPS),
   join: v.optional(STEPS),
@@ -108,8 +109,14 @@ function* problemsOf(cluster: LoadedCluster, outline: Scope, at: Path): Problems
   for (const name of members.filter((each) => !names.includes(each)))
     yield { path: [...at, 'members'], message: unknownName('member', name, names) };
   if (followLeader && leader === undefined) yield problemAt([...at, 'followLeader'], 'needs "leader"');
-  for (const field of ['beforeJoin', 'rejoinWith'] as const)
+  for (const field of ['isMember', 'beforeJoin', 'rejoinWith'] as const)
     if (field in cluster && leave === undefined) yield problemAt([...at, field], 'needs "leave"');
+  for (const field of ['isMember', 'beforeJoin'] as const)
+    if (stepList(cluster[field]).some(({ on = 'node' }) => on === 'node'))
+      yield problemAt([...at, field], 'runs while the node is down, so it needs "on: leader" or "on: peer"');
+  const check = stepList(cluster.isMember).at(-1);
+  if (check !== undefined && (check.contains ?? check.matches ?? check.expect) === undefined)
+    yield problemAt([...at, 'isMember'], 'needs "contains", "matches" or "expect": a failure proves nothing');
   if (join !== undefined && (init ?? leave) === undefined)
     yield problemAt([...at, 'join'], 'runs only after "init" or "leave", and the target has neither');
   const partsOf = (owner: string): string[] => NODE_PLACEHOLDERS.map((part) => `${owner}.${part}`);
@@ -127,7 +134,7 @@ function* problemsOf(cluster: LoadedCluster, outline: Scope, at: Path): Problems
     }
   else if (leader !== undefined) yield* stepProblems(leader, own, outline, [...at, 'leader']);
   const tasks = Object.entries(maintenance).map(([name, steps]) => [['maintenance', name], steps] as const);
-  const changes = Object.entries({ init, leave, beforeJoin, join }).map(
+  const changes = Object.entries({ init, isMember: cluster.isMember, leave, beforeJoin, join }).map(
     ([name, steps]) => [[name], steps] as const,
   );
   for (const [field, steps] of [...changes, ...tasks]) {

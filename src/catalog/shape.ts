@@ -81,6 +81,7 @@ function warnAboutFaults({ name, faults }: Nemesis): void {
       begin: null,
       end: null,
       strengths: null,
+      healSettings: null,
       kind: FAULT_KINDS,
       variant: variantsOfKind(pair.kind),
     });

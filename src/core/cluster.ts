@@ -352,6 +352,10 @@ export interface MemberFaults {
   join(nodes: readonly NodeId[], waitMs: number): Eventual<Effect>;
   /** The nodes whose removal is confirmed. The system no longer depends on their data. */
   readonly away: readonly NodeId[];
+  /** Has these nodes rejoin with an empty disk, once their removal is confirmed. `join` counts that. */
+  wipe?(nodes: readonly NodeId[]): Effect;
+  /** How long each change took before the load, if it was rehearsed. */
+  readonly rehearsedMs?: { readonly leave: number; readonly join: number };
 }
 
 /** Failpoints: locations in the target's own code that fail on demand. */

@@ -33,6 +33,7 @@ const compose: Deployment = {
     ...EQUIPPED_CAPABILITIES,
     'disk.loss',
     'node.exec',
+    'membership',
   ],
   optInCapabilities: EQUIPPED_CAPABILITIES,
   defaultRate: 200,

@@ -46,6 +46,7 @@ const local: Deployment = {
     'clock.skew',
     'disk.loss',
     'node.exec',
+    'membership',
   ],
   defaultRate: 10_000,
   defaultThreadsPerNode: 20,

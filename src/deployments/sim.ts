@@ -53,6 +53,7 @@ const sim: Deployment = {
     'process.upgrade',
     'disk.file-calls',
     'node.exec',
+    'membership',
   ],
   hasPrivateRoots: true,
   isolatesUserFilesFrom: 'all',

@@ -32,6 +32,7 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
           target.readClock !== undefined,
       )
       .filter((each) => each !== 'process.upgrade' || (target.versions ?? []).length > 1)
+      .filter((each) => each !== 'membership' || clusterOf(target)?.leave !== undefined)
       .filter((each) => each !== 'disk.loss' || target.survivesLostDisks === true);
   const own = (target.failpoints?.names ?? []).map((name): Capability => `failpoint.${name}`);
   if (target.membership !== undefined) own.push('membership');
@@ -170,7 +171,13 @@ export async function checkCapabilities(
       `the nemesis "${nemesis.name}" needs ${lacking.join(' and ')}, which applies only to Kubernetes ` +
         `manifests, and "${target.name}" names none; use the nemesis "restart"`,
     );
+  if (isServer(target) && lacking.includes('membership') && clusterOf(target)?.leave === undefined)
+    throw new BadInputError(
+      'no-capability',
+      `the nemesis "${nemesis.name}" needs the target "${target.name}" to declare "leave"; see docs/reference/clusters.md`,
+    );
   const reason = lacking
+    .filter((need) => need !== 'membership' || !isServer(target))
     .filter((need) => need !== 'disk.loss' || target.survivesLostDisks !== true)
     .map((need) =>
       need.startsWith('failpoint.') ? `whose nodes can fail on demand (${need})` : OF_TARGETS[need],

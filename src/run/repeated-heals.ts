@@ -1,6 +1,6 @@
 /**
  * The return of a removed member needs the system's cooperation, and its heal times out after a few seconds.
- * On a slow machine the system may need much longer, so a real run repeats that heal if it fails.
+ * A server, or any system on a slow machine, may need much longer, so its run repeats that heal if it fails.
  */
 import { faultsOf } from '../core/faults/faults.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';

@@ -33,6 +33,7 @@ import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { responseDueNs } from './awaited-response.ts';
 import { briefFaults } from './brief-faults.ts';
+import { declaredOperations } from './declared-operations.ts';
 import { repeatedFaults } from './elastic-plan.ts';
 import type { FittedRate } from './fitted-rate.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
@@ -79,6 +80,7 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
   const lateDuplicatesMs = hasLateDuplicates ? (target.lateDuplicatesMs?.(settings) ?? 0) : 0;
   const recoveryS = nemeses.length === 0 || workload.recoversWithoutLoad ? 0 : scenario.recoveryS;
   const faultsOf = workload.recoversWithoutLoad ? faultsUntilLastUpdate : regularFaults;
+  const declared = declaredOperations(target, parts.layout);
   const optionsOf: OptionsOf = (nemesis, given) => ({
     intervalMs: scenario.nemesisIntervalS * 1000,
     targets: selectorsAmong(scenario.nemesisTargets, parts.layout),
@@ -90,6 +92,7 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
     capabilities: parts.capabilities,
     lateDuplicatesMs,
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
+    ...(declared && { declared }),
   });
   const isRealTime = parts.deployment.deterministic !== true;
   // A pace limits outages by itself. A test command may run for long, which is no outage.
@@ -99,7 +102,9 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
     : undefined;
   const healingOf = (some: readonly Nemesis[]): GeneratorLike => healing({ nemeses: some, optionsOf });
   const untilHealed = (generator: GeneratorLike): GeneratorLike =>
-    isRealTime ? concat(generator, repeatedHeals({ history, nemeses, healing: healingOf })) : generator;
+    isRealTime || isServer(target)
+      ? concat(generator, repeatedHeals({ history, nemeses, healing: healingOf }))
+      : generator;
   const faults = (startNs: number) =>
     onNemesis(
       untilHealed(

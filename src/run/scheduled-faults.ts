@@ -128,7 +128,9 @@ function tagged<T extends Invocation>(op: T, { index }: Entry): T {
 }
 
 function healOf({ f, value }: Invocation, { faults }: Nemesis): Invocation {
-  return { f: faults.find(({ begin }) => begin === f)!.end, value: { nodes: (value as FaultValue).nodes } };
+  const { end, healSettings = [] } = faults.find(({ begin }) => begin === f)!;
+  const passed = Object.entries(value as FaultValue).filter(([name]) => healSettings.includes(name));
+  return { f: end, value: { nodes: (value as FaultValue).nodes, ...Object.fromEntries(passed) } };
 }
 
 function stepsOf(

@@ -58,6 +58,8 @@ export interface ClusterDeclaration {
   readonly followLeader?: boolean;
   /** Initializes the cluster, once, at its first member. The other members then `join`, if that is given. */
   readonly init?: ClusterSteps;
+  /** Holds if a node is a member. It shows whether a change took effect, also if its response was lost. */
+  readonly isMember?: ClusterSteps;
   /** Removes a member. Enables the `membership` nemesis. */
   readonly leave?: ClusterSteps;
   /** Announces a removed node to the cluster while that node is still down. */
@@ -82,6 +84,7 @@ const FIELD_NAMES: readonly (keyof ClusterDeclaration)[] = [
   'leader',
   'followLeader',
   'init',
+  'isMember',
   'leave',
   'beforeJoin',
   'join',

@@ -10,7 +10,7 @@ import { withTable } from './marked-table.ts';
 /** What an `Env` program must declare to have a capability that no deployment provides. */
 function declarationFor(need: Capability): string | undefined {
   if (need.startsWith('failpoint.')) return `the failpoint \`${need.split('.')[1]}\``;
-  if (need === 'membership') return '`membership`';
+  if (need === 'membership') return '`membership`, or `leave` if it is a server';
   return need === 'disk.loss' ? '`survivesLostDisks`' : undefined;
 }
 

@@ -33,10 +33,19 @@ export interface NemesisOptions {
   readonly lateDuplicatesMs?: number;
   /** The nodes that clients connect to. Default: all. */
   readonly clientNodes?: readonly NodeId[];
+  /** Set if the target declares its cluster. */
+  readonly declared?: DeclaredOperations;
   /** Its faults have had no proven effect so far, so it should choose one that is sure to have some. */
   readonly isMakeUp?: boolean;
   /** The fault is a line of a schedule, so no make-up fault follows if it is too small to count. */
   readonly isScheduled?: boolean;
+}
+
+/** What an operator may do to a declared cluster. */
+export interface DeclaredOperations {
+  readonly members: readonly NodeId[];
+  /** A removed node must rejoin with its old disk. */
+  readonly keepsDisks: boolean;
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
@@ -45,6 +54,8 @@ export interface FaultPair extends FaultTraits {
   readonly end: string;
   /** Numeric fields in the value of `begin` that set the fault's strength. Shrinking tries smaller ones. */
   readonly strengths?: readonly string[];
+  /** Fields in the value of `begin` that a schedule passes on to `end`. */
+  readonly healSettings?: readonly string[];
 }
 
 /** Where a triggered fault is aimed: a node fault at `nodes`, a network fault at the `links` of `node`. */

@@ -13,6 +13,7 @@ import { AgentClient } from '../linux/agent-client.ts';
 import { AgentNetwork, observedCallees } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { InterceptedLinks } from '../linux/links/intercepted-links.ts';
+import { removableMembers } from '../members/removable-members.ts';
 import { Egress } from '../project/egress.ts';
 import { PublishedPorts } from '../project/published-ports.ts';
 import { QuietPeriods, quietRequestIn } from '../project/quiet-periods.ts';
@@ -204,10 +205,11 @@ export class ComposeBackend implements NodeBackend {
       !hasHealthCheck && !isJob
         ? new PublishedPorts(service.ports ?? [], (queries) => agent.call('portStates', queries), isProbed)
         : undefined;
+    const mayLeave = removableMembers(this.#spec).includes(id);
     const node = new ServiceNode({
       ...{ replica, service, container, info, agent, events, awaited, ports },
       needs: neededBy(service, this.#stack),
-      role: serviceRole(service, { isJob, isSpared, hasCommands, hasHealthCheck }),
+      role: serviceRole(service, { isJob, isSpared, hasCommands, hasHealthCheck, mayLeave }),
       project: { start: () => this.#start(), halt: () => this.#halt() },
       quiet: this.#quiet,
       isAloneInPod: this.#stack.replicas.every(

@@ -29,10 +29,10 @@ export interface ServiceRole extends ExitRole {
  */
 export function serviceRole(
   { ports }: ComposeService,
-  facts: Readonly<Record<'isJob' | 'isSpared' | 'hasCommands' | 'hasHealthCheck', boolean>>,
+  facts: Readonly<Record<'isJob' | 'isSpared' | 'hasCommands' | 'hasHealthCheck' | 'mayLeave', boolean>>,
 ): ServiceRole {
-  const { isJob, isSpared, hasCommands, hasHealthCheck } = facts;
-  const isServer = hasCommands || hasHealthCheck || ports !== undefined;
+  const { isJob, isSpared, hasCommands, hasHealthCheck, mayLeave } = facts;
+  const isServer = hasCommands || hasHealthCheck || mayLeave || ports !== undefined;
   return { isSpared, isOneShot: isJob, mayFinish: isJob || !isServer };
 }
 

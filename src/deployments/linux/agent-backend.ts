@@ -62,6 +62,7 @@ export const SERVER_CAPABILITIES: readonly Capability[] = [
   'disk.power-failure',
   'disk.loss',
   'node.exec',
+  'membership',
 ];
 
 /** A server need not survive corruption, and may have no file in which it could detect any. */

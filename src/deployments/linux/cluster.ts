@@ -31,8 +31,10 @@ import { RealDeployFaults } from '../deploys/real-deploys.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { LateExits } from '../exits/late-exits.ts';
 import { ownFaults } from '../members/member-faults.ts';
+import { ServerOperator } from '../members/server-operator.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
+import { REAL_CLOCK } from '../server/timeout.ts';
 import type {
   BackendEvents,
   BackendSpec,
@@ -115,7 +117,11 @@ export class RealCluster implements Cluster {
       ...(isServer(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
     };
     const watched = watchedForLateExits(faults, state.lateExits, this.view);
-    this.faults = supervisor === undefined ? watched : supervisedFaults(watched, () => supervisor);
+    if (supervisor !== undefined) state.operator = this.#operatorFor(spec, supervisor);
+    this.faults =
+      supervisor === undefined
+        ? watched
+        : { ...supervisedFaults(watched, () => supervisor), ...state.operator?.faults };
     state.restart = (id) => void faults.process.start([id]).catch((error) => this.time.fail(error));
     this.#clientHost = {
       spec,
@@ -132,6 +138,18 @@ export class RealCluster implements Cluster {
     else this.#started = supervisor?.startAll() ?? Promise.all(spec.nodes.map(start));
     // `ready` reports the error. A run that is closed earlier ignores it.
     this.#started.catch(() => {});
+  }
+
+  #operatorFor(spec: ClusterSpec, supervisor: Supervisor): ServerOperator | undefined {
+    const { versions, events, time } = this.#state;
+    return ServerOperator.of(spec, this.#servers!, {
+      supervisor,
+      versions,
+      clock: REAL_CLOCK,
+      withProcesses: (act) => act(this.faults.process),
+      eventually: (task) => (done) => time.hold(task().then(done)),
+      onLog: (text) => events.onLog('operator', text),
+    });
   }
 
   /** Opens the backend and starts the nodes; `ready` reports whether they came up. */
@@ -154,6 +172,7 @@ export class RealCluster implements Cluster {
     this.#backend.fileView?.onNodesStarted();
     beforeSetUp?.();
     await this.#unlessInterrupted(() => this.#servers?.setUp(afterTests));
+    await this.#unlessInterrupted(() => this.#state.operator?.rehearse());
     if (syncsFirstStart(this.#clientHost.spec))
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
     if (this.#clientHost.spec.needs?.includes('disk.corrupt'))
@@ -274,7 +293,7 @@ export class RealCluster implements Cluster {
   }
 
   async health(): Promise<readonly NodeHealth[]> {
-    const { supervisor } = this.#state;
+    const supervisor = this.#state.operator ?? this.#state.supervisor;
     // The facts only guide later seeds, so an agent that fails now must not cost this run its verdict.
     if (this.#servers !== null) await this.#unlessInterrupted(() => this.#observeNodes().catch(() => {}));
     if (supervisor !== undefined)
@@ -298,6 +317,7 @@ export class RealCluster implements Cluster {
     this.#cpuWatch?.stop();
     this.time.stop();
     this.#state.isClosing = true;
+    this.#state.operator?.close();
     this.#state.supervisor?.close();
     this.#servers?.close();
     await Promise.all([...this.#clients].map((client) => client.close()));
@@ -352,6 +372,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
         .map(({ node, reason }) => `node ${node} ended by itself: ${reason}`),
     onLog: (id, text) => state.events.onLog(id, text),
     onDone: () => state.time.checkSoon(),
+    isOutside: (id) => state.operator?.members?.isOutside(id) ?? false,
   });
   state.onLine = (node, text) => access.onLine({ node, text });
   return access;
@@ -377,6 +398,8 @@ class RunState {
   onLine: (node: NodeId, text: string) => void = () => {};
   /** Set if the nodes are external servers. */
   supervisor: Supervisor | undefined;
+  /** Set if the nemeses change or maintain a declared cluster. */
+  operator: ServerOperator | undefined;
   /** Nodes may exit because their peers have been stopped. */
   isClosing = false;
   readonly #spec: ClusterSpec;
@@ -401,13 +424,13 @@ class RunState {
         this.#spec.onLog({ node: id, timeNs: this.nowNs(), text });
       },
       onUnaskedExit: (id, reason, crash) => {
-        if (this.isClosing) return;
+        if (this.isClosing || this.supervisor?.excuseExit(id, reason)) return;
         if (this.supervisor?.onExit(id, reason, crash.exitCode !== 0))
           this.#onRestart(id, reason, this.supervisor.isStartRetried(id));
         else this.#onExit(id, reason, crash);
       },
       onRestart: (id, reason) => {
-        if (this.isClosing) return;
+        if (this.isClosing || this.supervisor?.excuseExit(id, reason)) return;
         this.supervisor?.onRestart(id, reason);
         this.#onRestart(id, reason);
       },

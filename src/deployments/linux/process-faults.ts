@@ -46,9 +46,9 @@ export class NodeProcessFaults implements ProcessFaults {
     nodes: readonly NodeId[],
     { skipsExited }: StartOptions,
   ): Promise<Effect> {
-    const down = nodes.filter(
-      (id) => this.#nodeOf(id).view.state === 'down' && !(skipsExited && supervisor.hasExited(id)),
-    );
+    const down = nodes
+      .filter((id) => !supervisor.isRemoved(id))
+      .filter((id) => this.#nodeOf(id).view.state === 'down' && !(skipsExited && supervisor.hasExited(id)));
     supervisor.start(down);
     await supervisor.untilLaunched();
     const failed = down.flatMap((id) => supervisor.errorOf(id) ?? []);

@@ -8,11 +8,13 @@ import type { ClientFactory, Target } from '../../target/target.ts';
 import { failpointFaults } from './failpoint-faults.ts';
 import { type OpenClient, Operator, type Wish } from './operator.ts';
 
+const PACE = { timeoutMs: 2000, pauseMs: 50 } as const;
+
 /** The cluster's operator, started on first use. */
 class Members<M> implements MemberFaults {
   readonly #open: OpenClient;
   readonly #membership: ClientFactory<M>;
-  #operator: Operator<M> | null = null;
+  #operator: Operator | null = null;
   #client: Client | null = null;
 
   constructor(open: OpenClient, membership: ClientFactory<M>) {
@@ -39,8 +41,9 @@ class Members<M> implements MemberFaults {
     };
   }
 
-  #called(env: Env<M>): Operator<M> {
-    this.#operator = new Operator(env, this.#open, this.#membership);
+  #called(env: Env<M>): Operator {
+    const open = (name: string, via: NodeId): Client => this.#open(name, this.#membership, via);
+    this.#operator = new Operator(env, { ...PACE, open });
     return this.#operator;
   }
 }

@@ -11,15 +11,22 @@ import type { NodeId } from '../../core/node.ts';
 import type { Env, Timer } from '../../env/env.ts';
 import type { ClientFactory, ClientProgram } from '../../target/target.ts';
 
-/** After this long without a response, another node is tried. */
-const ATTEMPT_MS = 2000;
-/** The delay before retrying a change that was rejected because of an election or another change. */
-const PAUSE_MS = 50;
-
 /** Starts a client program with its own `Env` under this name; it talks to `node` first. */
 export type OpenClient = <M>(name: string, factory: ClientFactory<M>, node: NodeId) => Client;
 
 export type Wish = 'leave' | 'join';
+
+/** How changes are requested. */
+export interface Attempts {
+  /** The client of one attempt, which gets the `Wish` as its operation and the node as its value. */
+  open(name: string, via: NodeId): Client;
+  /** After this long without a response, another node is tried. Default: no limit. */
+  readonly timeoutMs?: number;
+  /** The delay before retrying a change that was rejected because of an election or another change. */
+  readonly pauseMs: number;
+}
+
+type OperatorEnv = Pick<Env<unknown>, 'nodes' | 'monotonic' | 'after' | 'log'>;
 
 interface Change {
   readonly node: NodeId;
@@ -38,10 +45,9 @@ interface PendingRequest {
   readonly done: (completion: Completion) => void;
 }
 
-export class Operator<M> implements ClientProgram<M> {
-  readonly #env: Env<M>;
-  readonly #open: OpenClient;
-  readonly #membership: ClientFactory<M>;
+export class Operator implements ClientProgram<unknown> {
+  readonly #env: OperatorEnv;
+  readonly #attempts: Attempts;
   /** The latest change of each node, in execution order. */
   readonly #changes = new Map<NodeId, Change>();
   /** Completed changes that have not been reported yet. */
@@ -53,13 +59,20 @@ export class Operator<M> implements ClientProgram<M> {
   #change: Change | null = null;
   #client: Client | null = null;
   #timer: Timer | null = null;
-  #attempts = 0;
+  #attemptCount = 0;
   #order: PendingRequest | null = null;
 
-  constructor(env: Env<M>, open: OpenClient, membership: ClientFactory<M>) {
+  constructor(env: OperatorEnv, attempts: Attempts) {
     this.#env = env;
-    this.#open = open;
-    this.#membership = membership;
+    this.#attempts = attempts;
+  }
+
+  /** The nodes that have been asked to leave, and have not rejoined. */
+  get unsettled(): readonly NodeId[] {
+    const open = [...this.#changes.values()].filter(
+      ({ wish, tookMs }) => wish === 'leave' || tookMs === null,
+    );
+    return open.map(({ node }) => node);
   }
 
   get away(): readonly NodeId[] {
@@ -72,6 +85,8 @@ export class Operator<M> implements ClientProgram<M> {
   invoke({ f, value }: Invocation, done: (completion: Completion) => void): void {
     const { nodes, waitMs } = value as { nodes: readonly NodeId[]; waitMs: number };
     const wish = f as Wish;
+    // A run that ends early leaves a request behind, whose timer would cut this one short.
+    this.#order?.timer.cancel();
     const changes = nodes.flatMap((node) => this.#wanted(node, wish) ?? []);
     this.#order = { wish, nodes, changes, done, timer: this.#env.after(waitMs, () => this.#answer()) };
     this.#goOn();
@@ -105,10 +120,11 @@ export class Operator<M> implements ClientProgram<M> {
 
   #ask(change: Change): void {
     const others = this.#env.nodes.filter((node) => node !== change.node && !this.away.includes(node));
-    const via = others[this.#attempts % others.length] ?? change.node;
-    const client = this.#open(`m${this.#attempts++}`, this.#membership, via);
+    const via = others[this.#attemptCount % others.length] ?? change.node;
+    const { open, timeoutMs } = this.#attempts;
+    const client = open(`m${this.#attemptCount++}`, via);
     this.#client = client;
-    this.#timer = this.#env.after(ATTEMPT_MS, () => this.#again('no answer'));
+    if (timeoutMs !== undefined) this.#timer = this.#env.after(timeoutMs, () => this.#again('no answer'));
     try {
       client.invoke({ f: change.wish, value: change.node }, ({ type, error }) => {
         if (this.#client !== client) return;
@@ -124,7 +140,7 @@ export class Operator<M> implements ClientProgram<M> {
     const { node, wish } = this.#change!;
     this.#env.log({ name: 'not-changed', node, wish, reason });
     this.#giveUp();
-    this.#timer = this.#env.after(PAUSE_MS, () => this.#ask(this.#change!));
+    this.#timer = this.#env.after(this.#attempts.pauseMs, () => this.#ask(this.#change!));
   }
 
   #finish(change: Change): void {

@@ -53,6 +53,8 @@ export interface StepFailure {
   readonly index: number;
   /** The status or the exit code. Undefined if the step could not be sent, got no response, or was killed. */
   readonly status: number | undefined;
+  /** The last step has succeeded, and only its condition does not hold. */
+  readonly isUnmet?: true;
   /** Names the field, the step, its node and the response. */
   readonly message: string;
 }
@@ -100,7 +102,12 @@ export class DeclaredCluster {
         const response = await this.perform(step, site, variables, stop);
         const groups = groupsIfMet(step, response, variables);
         const verdict = response.isSuccess ? 'does not meet its condition' : 'failed';
-        if (groups === undefined) return failure(`${verdict}, with the ${response.shown}`, response.status);
+        const isUnmet = response.isSuccess && index === stepList(steps).length - 1;
+        if (groups === undefined)
+          return {
+            ...failure(`${verdict}, with the ${response.shown}`, response.status),
+            ...(isUnmet && { isUnmet }),
+          };
         for (const [name, value] of Object.entries(groups)) saved.set(name, value);
       } catch (error) {
         return failure(`failed: ${messageOf(error)}`);
@@ -123,7 +130,10 @@ export class DeclaredCluster {
 
   /** A response on one line, shortened and without credentials. */
   shown(text: string): string {
-    return clipped(this.#secrets.mask(text).replace(/\s+/g, ' ').trim(), RESPONSE_CHARS_MAX);
+    const line = this.#secrets.mask(text).replace(/\s+/g, ' ').trim();
+    if (line.length <= RESPONSE_CHARS_MAX) return line;
+    // A command prints its error last, after any warnings.
+    return clipped(line, RESPONSE_CHARS_MAX / 2) + line.slice(-RESPONSE_CHARS_MAX / 2);
   }
 
   /** All steps of one attempt have the same leader and peer. */

@@ -41,6 +41,9 @@ export interface NodeDriver {
  */
 export type Phase = 'down' | 'waiting' | 'starting' | 'up' | 'backoff' | 'failed' | 'exited';
 
+/** `changing`: it is leaving its cluster or rejoining it, and may exit. `removed`: it must stay down. */
+export type Membership = 'member' | 'changing' | 'removed';
+
 export interface NodeSupervision {
   readonly clock: ControlClock;
   /** Calls `fn` soon, where it may use promises and timers. */
@@ -56,6 +59,7 @@ export class SupervisedNode {
   readonly restarts = new Restarts();
   readonly versionStarts = new VersionStarts();
   phase: Phase = 'down';
+  membership: Membership = 'member';
   /** Why it has failed or exited. */
   error: FaultlineError | undefined;
   /** What its latest failed start was missing. */

@@ -10,7 +10,7 @@ import type { LifeCycle } from './definition.ts';
 import { healthOf } from './health.ts';
 import { StartError } from './start-error.ts';
 import { StartupClock } from './startup-clock.ts';
-import { type NodeDriver, SupervisedNode } from './supervised-node.ts';
+import { type Membership, type NodeDriver, SupervisedNode } from './supervised-node.ts';
 import { type ControlClock, sleep } from './timeout.ts';
 
 /** How long a heal waits for starting nodes while other faults are active, which may keep them from it. */
@@ -104,7 +104,7 @@ export class Supervisor {
 
   /** Starts these nodes, which are down, as soon as their order allows. */
   start(ids: readonly NodeId[]): void {
-    const nodes = ids.map((id) => this.#node(id));
+    const nodes = ids.filter((id) => !this.isRemoved(id)).map((id) => this.#node(id));
     for (const node of nodes) if (node.phase !== 'backoff') node.enter('waiting');
     for (const node of nodes) this.#revived?.add(node);
     for (const node of nodes) this.#requested.add(node);
@@ -127,6 +127,29 @@ export class Supervisor {
   /** Whether it has exited by itself, for good. */
   hasExited(id: NodeId): boolean {
     return this.#node(id).phase === 'exited';
+  }
+
+  setMembership(id: NodeId, membership: Membership): void {
+    this.#node(id).membership = membership;
+    if (membership === 'removed') this.#node(id).enter('down');
+  }
+
+  /** No heal starts it. */
+  isRemoved(id: NodeId): boolean {
+    return this.#node(id).membership === 'removed';
+  }
+
+  /** The node has exited by itself. True if a membership change accounts for that, and no policy applies. */
+  excuseExit(id: NodeId, reason: string): boolean {
+    const node = this.#nodes.get(id);
+    if (node === undefined || node.membership === 'member') return false;
+    this.#options.onDown?.(id);
+    if (node.phase !== 'down') node.onExit(reason, false, true);
+    return true;
+  }
+
+  isReady(id: NodeId): boolean {
+    return this.#node(id).phase === 'up';
   }
 
   /** Whether it is not ready, although no fault has ended it. */
@@ -265,7 +288,10 @@ export class Supervisor {
         if (isQuiet && node.phase === 'failed' && node.wasDisturbed) node.enter('waiting');
       this.#launchDue();
       for (const node of nodes) if (node.phase !== 'up' && node.phase !== 'waiting') unready.add(node);
-      return this.#nowMs >= endMs || !nodes.some((node) => this.#isPending(node));
+      // The operator waits for a node that rejoins, and other faults must be able to hit it meanwhile.
+      const isAwaited = (node: SupervisedNode): boolean =>
+        node.membership === 'member' && this.#isPending(node);
+      return this.#nowMs >= endMs || !nodes.some(isAwaited);
     });
     if (!isQuiet || isCutShort()) return;
     this.#recoveredMs ??= this.#nowMs;
@@ -341,7 +367,7 @@ export class Supervisor {
   }
 
   #dependenciesOf({ lifeCycle }: SupervisedNode): SupervisedNode[] {
-    return lifeCycle.after.map((id) => this.#node(id));
+    return lifeCycle.after.filter((id) => !this.isRemoved(id)).map((id) => this.#node(id));
   }
 
   #missingDependencies(node: SupervisedNode): SupervisedNode[] {

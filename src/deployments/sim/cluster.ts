@@ -82,6 +82,7 @@ export class SimCluster implements Cluster {
     const booter = {
       boot: (node: NodeId) => system.boot(node),
       hasExited: (node: NodeId) => system.supervisor?.hasExited(node) ?? false,
+      isRemoved: (node: NodeId) => system.supervisor?.isRemoved(node) ?? false,
     };
     const nodeViews = () =>
       this.nodes.map((node) => ({
@@ -132,7 +133,8 @@ export class SimCluster implements Cluster {
   }
 
   get exits(): readonly NodeExit[] {
-    return this.#lateExits.attributed(this.#system.exits ?? this.world.exits);
+    const all = this.#lateExits.attributed(this.#system.exits ?? this.world.exits);
+    return all.filter((_, i) => !this.#system.isExitExcused?.(i));
   }
 
   #view(node: NodeId): NodeView {
@@ -215,7 +217,7 @@ export class SimCluster implements Cluster {
   }
 
   ready(): MaybePromise<void> {
-    return this.#system.ready(this.time);
+    return this.#system.ready(this.time, this.faults);
   }
 
   isStarting(): boolean {

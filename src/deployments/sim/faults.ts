@@ -19,6 +19,8 @@ export interface Booter {
   boot(node: NodeId): void;
   /** Whether the node is a server that has exited by itself. */
   hasExited(node: NodeId): boolean;
+  /** Whether the node is a server that has left its cluster. */
+  isRemoved?(node: NodeId): boolean;
 }
 
 class SimProcessFaults implements ProcessFaults, NodeSwitch {
@@ -62,7 +64,9 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
   }
 
   start(nodes: readonly NodeId[], { skipsExited }: StartOptions = {}): Effect {
-    const down = nodes.filter((node) => this.isDown(node) && !(skipsExited && this.#booter.hasExited(node)));
+    const down = nodes
+      .filter((node) => !this.#booter.isRemoved?.(node))
+      .filter((node) => this.isDown(node) && !(skipsExited && this.#booter.hasExited(node)));
     for (const node of nodes) this.#world.machine(node).power = 'on';
     for (const node of down) {
       this.end(node);

@@ -32,6 +32,7 @@ import { ServerAccess } from '../linux/server/access.ts';
 import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { toInstallHere } from '../linux/server/install.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
+import { ServerOperator } from '../members/server-operator.ts';
 import { type LifeCycle, simulatedLimitS } from '../server/definition.ts';
 import { CLEAN_EXIT_HINT } from '../server/exit-reason.ts';
 import { StartError } from '../server/start-error.ts';
@@ -109,7 +110,9 @@ export class ServerSystem implements SimSystem {
   readonly #exitDetails = new Map<number, ExitDetails>();
   /** When each process invoked its operation in flight. */
   readonly #inFlight = new Map<number, number>();
+  readonly #excusedExits = new Set<number>();
   #access: ServerAccess | undefined;
+  #operator: ServerOperator | undefined;
 
   constructor(
     world: SimWorld,
@@ -197,6 +200,10 @@ export class ServerSystem implements SimSystem {
         ...(hint && { hint }),
       };
     });
+  }
+
+  isExitExcused(index: number): boolean {
+    return this.#excusedExits.has(index);
   }
 
   get #gapContext(): GapContext {
@@ -290,7 +297,7 @@ export class ServerSystem implements SimSystem {
   }
 
   async health(time: Time): Promise<readonly NodeHealth[]> {
-    const nodes = await this.#asControl(time, () => this.supervisor!.health());
+    const nodes = await this.#asControl(time, () => (this.#operator ?? this.supervisor!).health());
     for (const { node, problem } of nodes) {
       // The exit of a node that is down has been examined already.
       if (problem === undefined || this.#world.machine(node).process === null) continue;
@@ -300,9 +307,9 @@ export class ServerSystem implements SimSystem {
     return nodes;
   }
 
-  async ready(time: Time): Promise<void> {
+  async ready(time: Time, faults: Faults): Promise<void> {
     try {
-      await this.#asControl(time, () => this.#start(), this.#spec.signal);
+      await this.#asControl(time, () => this.#start(faults), this.#spec.signal);
     } catch (error) {
       if (error instanceof HangError)
         throw new FaultlineError('start-timeout', [error.message, ...error.frames.slice(0, 1)].join(', at '));
@@ -328,7 +335,7 @@ export class ServerSystem implements SimSystem {
   }
 
   /** Runs as the control program. */
-  async #start(): Promise<void> {
+  async #start(faults: Faults): Promise<void> {
     const { workload, concurrency, keyCount, resources, opTimeoutMs } = this.#spec;
     const [clock, nodeSet] = [this.#clock, this.#nodeSet];
     const target = await nodeSet.loadTarget();
@@ -337,6 +344,8 @@ export class ServerSystem implements SimSystem {
       const events = {
         onLog: (text: string) => this.#log(node.id, text),
         onExit: (reason: string, isFailure: boolean, isFinal: boolean) => {
+          if (this.supervisor!.excuseExit(node.id, reason))
+            return void this.#excusedExits.add(this.#world.exits.length);
           const hint = this.#gapHint([node.id]);
           const isRestarted = this.supervisor!.onExit(node.id, reason, isFailure, isFinal);
           const isStartRetried = this.supervisor!.isStartRetried(node.id);
@@ -374,6 +383,7 @@ export class ServerSystem implements SimSystem {
           .map(({ node, reason }) => `node ${node} exited: ${reason}`),
       onLog: (_, text) => this.#log(CLIENT, text),
       onDone: () => {},
+      isOutside: (node) => this.#operator?.members?.isOutside(node) ?? false,
     });
     this.supervisor = new Supervisor({
       nodes: this.#nodes,
@@ -397,12 +407,30 @@ export class ServerSystem implements SimSystem {
     await this.supervisor.startAll();
     if (nodeSet.untilSettled !== undefined) await nodeSet.untilSettled(this.supervisor);
     await this.#access.setUp();
+    this.#operator = this.#operatorFor(faults);
+    await this.#operator?.rehearse();
     for (const { id } of this.#nodes) if (this.#world.machine(id).process !== null) this.gaps.onReady(id);
     const isSynced = syncsFirstStart(this.#spec);
     if (isSynced) this.#runtime.turns.outside(() => this.#kernel.containers.syncAll());
     this.#world.actions?.add('', { kind: 'ready', isSynced }, []);
     this.#kernel.files.use.machines.clear();
     this.stepWatcher?.clear();
+  }
+
+  /** Adds the operator's faults to the cluster's. */
+  #operatorFor(faults: Faults): ServerOperator | undefined {
+    const { turns } = this.#runtime;
+    const operator = ServerOperator.of(this.#spec, this.#access!, {
+      supervisor: this.supervisor!,
+      versions: this.versions,
+      clock: this.#clock,
+      withProcesses: (act) => turns.outside(() => act(faults.process!)),
+      eventually: (task) => (done) =>
+        this.#control.later(0, () => void task().then((value) => turns.outside(() => done(value)))),
+      onLog: (text) => this.#log(CLIENT, text),
+    });
+    Object.assign(faults, operator?.faults);
+    return operator;
   }
 
   #driverOf(node: ServerNode, { port, startTimeoutS }: LifeCycle, clock: ControlClock): NodeDriver {

@@ -40,10 +40,12 @@ export interface SimSystem {
   readonly gaps?: GapGuard;
   /** Default: those of the world. */
   readonly exits?: readonly NodeExit[];
+  /** Whether a membership change accounts for the exit with this index. */
+  isExitExcused?(index: number): boolean;
   /** Default: a node is healthy if it is running. */
   health?(time: Time): Promise<readonly NodeHealth[]>;
   /** Starts the nodes for the first time, and resolves when the load can begin. */
-  ready(time: Time): MaybePromise<void>;
+  ready(time: Time, faults: Faults): MaybePromise<void>;
   isStarting?(): boolean;
   /** Starts a new incarnation of a node that is down. */
   boot(node: NodeId): void;

@@ -2,7 +2,9 @@
 import type { Capability } from '../../../core/cluster.ts';
 import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import { clusterOf } from '../../../target/cluster-declaration.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
+import { removableMembers } from '../../members/removable-members.ts';
 import { type ComposeModel, type ComposeMount, mapValues, type Replica, without } from '../model.ts';
 import type { RunningProject } from '../running-project.ts';
 import { type CreatedService, isAt, ownVolumes } from './own-volumes.ts';
@@ -19,6 +21,7 @@ export const EQUIPPED_CAPABILITIES: readonly Capability[] = [
 ];
 
 const NO_DISK = 'disk faults need a volume that no other service mounts, and there is none in';
+const NO_WIPE = 'to rejoin with an empty disk, a member needs a volume of its own, and there is none in';
 const NO_GLIBC = 'clock faults need glibc 2.34 or later, which is not in the image of';
 export const NOT_PRELOADED = 'clock faults need a program that is linked with glibc, and none runs in';
 
@@ -50,7 +53,8 @@ export class Equipment {
     const { needs, selectedNodes, events, onPhase, versions } = this.#spec;
     const hasDisks = needs.some((need) => need.startsWith('disk.'));
     const hasClocks = needs.includes('clock.skew');
-    if (!hasDisks && !hasClocks) return;
+    const wiped = clusterOf(this.#spec.target)?.rejoinWith === 'old-disk' ? [] : removableMembers(this.#spec);
+    if (!hasDisks && !hasClocks && wiped.length === 0) return;
     if (hasClocks && versions.isUpgrading)
       throw new BadInputError(
         'no-capability',
@@ -61,7 +65,14 @@ export class Equipment {
     const created = await Promise.all(replicas.map((replica) => project.created(replica)));
     const nodes = created.filter(({ replica }) => selectedNodes?.includes(replica.id) ?? !replica.isJob);
     const keys = project.plainVolumes;
-    const own = hasDisks ? ownVolumes(created, [...keys.keys()]) : new Map<NodeId, string[]>();
+    const all = hasDisks || wiped.length > 0 ? ownVolumes(created, [...keys.keys()]) : [];
+    const own = new Map([...all].filter(([id]) => hasDisks || wiped.includes(id)));
+    const diskless = wiped.filter((id) => !own.get(id)?.length);
+    if (diskless.length > 0)
+      throw new BadInputError(
+        'no-capability',
+        `${NO_WIPE} ${diskless.join(', ')}; add one, or declare rejoinWith: old-disk`,
+      );
     this.#eligible = nodes.map(({ replica }) => replica.id).filter((id) => !spared.has(id));
     if (hasDisks) this.check(NO_DISK, (id) => own.get(id)!.length > 0);
 

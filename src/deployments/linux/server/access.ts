@@ -64,6 +64,8 @@ export interface ServerAccessOptions extends SessionOptions {
   readonly loadHttpDriver?: StepTransport['loadHttpDriver'];
   /** Whether the node runs, and is not paused. */
   readonly isUp: (node: NodeId) => boolean;
+  /** Whether the node is rejoining its cluster, and must get no requests yet. */
+  readonly isOutside?: (node: NodeId) => boolean;
   /** The number of concurrent clients. */
   readonly concurrency: number;
   /** The limit on `setUp`, and on the start of the client programs. */
@@ -153,6 +155,7 @@ export class ServerAccess {
       node: balancerHost === undefined ? nodeId : undefined,
       ...(isFollowing && { route: () => this.#leaderFor(nodeId) }),
       open,
+      isOutside: this.#options.isOutside,
       errors: target.errors ?? {},
       onDone,
       onError: (message) => this.#onClientError(id, `${balancerHost ?? client.servingNode}: ${message}`),
@@ -218,6 +221,10 @@ export class ServerAccess {
     return async () => {
       if (this.#isSetUp) await afterStart();
     };
+  }
+
+  get readyTimeoutS(): number {
+    return this.#options.readyTimeoutS;
   }
 
   /** The client programs that are in use, if they are real processes. */

@@ -17,6 +17,8 @@ export interface ServerClientOptions {
   /** The node for the next operation. The client stays where it is if there is none. */
   readonly route?: () => NodeId | undefined;
   readonly open: (node: NodeId | undefined) => AsyncClient | Promise<AsyncClient>;
+  /** Whether the node is rejoining its cluster, and must get no requests yet. */
+  readonly isOutside?: ((node: NodeId) => boolean) | undefined;
   readonly errors: Readonly<Record<string, string>>;
   /** Receives a description of each failed connection and each undeclared error. */
   readonly onError: (message: string) => void;
@@ -78,6 +80,8 @@ export class ServerClientProcess implements Client {
     const node = this.#options.route?.() ?? this.#node;
     if (node !== this.#node) this.#drop();
     this.#node = node;
+    if (node !== undefined && this.#options.isOutside?.(node))
+      return { type: 'fail', error: 'connection-refused', message: `${node} has not joined the cluster yet` };
     try {
       this.#client ??= Promise.resolve(this.#options.open(node));
       client = await this.#client;

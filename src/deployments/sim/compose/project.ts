@@ -12,6 +12,7 @@ import {
   serviceRole,
   upgradedJobs,
 } from '../../compose/service-roles.ts';
+import { removableMembers } from '../../members/removable-members.ts';
 import { quietRequestIn } from '../../project/quiet-periods.ts';
 import { ProjectStartup, projectStartTimeoutS, serviceWording } from '../../project/startup.ts';
 import {
@@ -114,6 +115,7 @@ export class SimProject implements NodeSet {
         isSpared: spared.has(service.id),
         hasCommands: found.some((each) => each.service === service.id),
         hasHealthCheck: health !== undefined,
+        mayLeave: removableMembers(spec).includes(service.id),
       });
     }
   }

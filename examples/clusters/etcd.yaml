@@ -1,0 +1,39 @@
+# Three etcd members, with membership changes and maintenance. Needs etcd and etcdctl 3.4 or later.
+count: 3
+install: { programs: [etcd, etcdctl], packages: [etcd-server, etcd-client] }
+lists:
+  peers: { each: '{id}=http://{host}:2380' }
+starts:
+  state: { default: new, rejoin: existing }
+run: >-
+  etcd --name {id} --data-dir data --initial-cluster {peers} --initial-cluster-state {state} --enable-v2
+  --listen-peer-urls http://{host}:2380 --initial-advertise-peer-urls http://{host}:2380
+  --listen-client-urls http://{host}:2379 --advertise-client-urls http://{host}:2379
+ports: [2379, 2380]
+ready: GET /health
+leader: { request: GET /v2/stats/self, contains: StateLeader }
+isMember: { request: GET /v2/members, on: leader, contains: 'http://{host}:2380' }
+leave:
+  - { run: 'etcdctl --endpoints {leader.host}:2379 member list', on: leader, matches: '^(?<member>\w+), started, {id},' }
+  - { run: 'etcdctl --endpoints {leader.host}:2379 member remove {member}', on: leader }
+beforeJoin: { run: 'etcdctl --endpoints {leader.host}:2379 member add {id} --peer-urls http://{host}:2380', on: leader }
+rejoinWith: empty-disk
+maintenance:
+  snapshot: etcdctl --endpoints {host}:2379 snapshot save backup.db
+  defrag: etcdctl --endpoints {host}:2379 defrag
+  compact:
+    - { request: POST /v3/kv/put, json: { key: bWFyaw== }, matches: '"revision":"(?<revision>\d+)"' }
+    - etcdctl --endpoints {host}:2379 compact --physical {revision}
+  move-leader:
+    - { request: GET /v2/stats/self, matches: '"id":"(?<member>\w+)"' }
+    - { run: 'etcdctl --endpoints {leader.host}:2379 move-leader {member}', on: leader }
+clients:
+  register:
+    http:
+      write: { request: POST /v3/kv/put, json: { key: '{key|base64}', value: '{value|base64}' } }
+      read:
+        request: POST /v3/kv/range
+        json: { key: '{key|base64}' }
+        result: kvs[0].value
+        decode: base64
+        notFound: { body: { kvs: null } }
