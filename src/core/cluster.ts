@@ -63,6 +63,7 @@ export type Capability =
   | 'resource.cpu'
   | 'resource.memory'
   | 'membership'
+  | 'maintenance'
   | `failpoint.${string}`;
 
 /** Stands for all clients at one end of a link. No node can have this name. */
@@ -358,6 +359,14 @@ export interface MemberFaults {
   readonly rehearsedMs?: { readonly leave: number; readonly join: number };
 }
 
+/** The tasks that a cluster declares, such as a snapshot. They run in the background. */
+export interface MaintenanceFaults {
+  /** Starts the task for each node, and waits for this share of its rehearsed duration. Counts 0. */
+  start(nodes: readonly NodeId[], task: string, progress: number): Eventual<Effect>;
+  /** Waits until the tasks of these nodes have ended. Counts those that have succeeded. */
+  finish(nodes: readonly NodeId[]): Eventual<Effect>;
+}
+
 /** Failpoints: locations in the target's own code that fail on demand. */
 export interface FailpointFaults {
   /**
@@ -381,6 +390,7 @@ export interface Faults {
   readonly disk?: DiskFaults;
   readonly resources?: ResourceFaults;
   readonly members?: MemberFaults;
+  readonly maintenance?: MaintenanceFaults;
   readonly failpoints?: FailpointFaults;
 }
 

@@ -34,6 +34,7 @@ const compose: Deployment = {
     'disk.loss',
     'node.exec',
     'membership',
+    'maintenance',
   ],
   optInCapabilities: EQUIPPED_CAPABILITIES,
   defaultRate: 200,

@@ -59,6 +59,7 @@ const kubernetes: Deployment = {
     ...DEPLOY_CAPABILITIES,
   ],
   serverCapabilities: [
+    'maintenance',
     'net.partition',
     ...NETWORK_CAPABILITIES,
     'net.dns',

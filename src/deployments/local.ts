@@ -47,6 +47,7 @@ const local: Deployment = {
     'disk.loss',
     'node.exec',
     'membership',
+    'maintenance',
   ],
   defaultRate: 10_000,
   defaultThreadsPerNode: 20,

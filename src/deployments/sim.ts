@@ -54,6 +54,7 @@ const sim: Deployment = {
     'disk.file-calls',
     'node.exec',
     'membership',
+    'maintenance',
   ],
   hasPrivateRoots: true,
   isolatesUserFilesFrom: 'all',

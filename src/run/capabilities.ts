@@ -32,7 +32,8 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
           target.readClock !== undefined,
       )
       .filter((each) => each !== 'process.upgrade' || (target.versions ?? []).length > 1)
-      .filter((each) => each !== 'membership' || clusterOf(target)?.leave !== undefined)
+      .filter((each) => missingDeclaration(each, target) === undefined)
+      .filter((each) => each !== 'maintenance' || canRunTasks(target, deployment))
       .filter((each) => each !== 'disk.loss' || target.survivesLostDisks === true);
   const own = (target.failpoints?.names ?? []).map((name): Capability => `failpoint.${name}`);
   if (target.membership !== undefined) own.push('membership');
@@ -40,6 +41,18 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
   // Maelstrom's protocol has no shutdown and no versions.
   const lacking = target.kind === 'maelstrom' ? [...DEPLOY_CAPABILITIES, ...NOT_FOR_MAELSTROM] : [];
   return [...deployment.capabilities.filter((each) => !lacking.includes(each)), ...own];
+}
+
+/** The field of the cluster's declaration that a server lacks for this capability. */
+function missingDeclaration(capability: Capability, target: LoadedTarget): string | undefined {
+  const { leave, maintenance = {} } = clusterOf(target) ?? {};
+  if (capability === 'membership' && leave === undefined) return 'leave';
+  return capability === 'maintenance' && Object.keys(maintenance).length === 0 ? 'maintenance' : undefined;
+}
+
+function canRunTasks(target: LoadedTarget, { serverCapabilities = [] }: Deployment): boolean {
+  const tasks = Object.values(clusterOf(target)?.maintenance ?? {});
+  return serverCapabilities.includes('node.exec') || !tasks.some(hasCommand);
 }
 
 /** The capabilities that `all`, a group or a soak may use. The others apply only if a nemesis is named. */
@@ -129,6 +142,7 @@ function checkMaelstromDeployment(deployment: Deployment): void {
 const OF_TARGETS: Readonly<Partial<Record<Capability, string>>> = {
   'client.disconnect': 'whose nodes are servers with clients in the control process (client.disconnect)',
   membership: 'whose nodes can leave and join (membership)',
+  maintenance: 'whose nodes are servers with maintenance tasks (maintenance)',
   'disk.loss': 'whose nodes may lose their disks (disk.loss; a target says so with survivesLostDisks)',
 };
 
@@ -171,13 +185,14 @@ export async function checkCapabilities(
       `the nemesis "${nemesis.name}" needs ${lacking.join(' and ')}, which applies only to Kubernetes ` +
         `manifests, and "${target.name}" names none; use the nemesis "restart"`,
     );
-  if (isServer(target) && lacking.includes('membership') && clusterOf(target)?.leave === undefined)
+  const [field] = isServer(target) ? lacking.flatMap((need) => missingDeclaration(need, target) ?? []) : [];
+  if (field !== undefined)
     throw new BadInputError(
       'no-capability',
-      `the nemesis "${nemesis.name}" needs the target "${target.name}" to declare "leave"; see docs/reference/clusters.md`,
+      `the nemesis "${nemesis.name}" needs the target "${target.name}" to declare "${field}"; see docs/reference/clusters.md`,
     );
   const reason = lacking
-    .filter((need) => need !== 'membership' || !isServer(target))
+    .filter((need) => (need !== 'membership' && need !== 'maintenance') || !isServer(target))
     .filter((need) => need !== 'disk.loss' || target.survivesLostDisks !== true)
     .map((need) =>
       need.startsWith('failpoint.') ? `whose nodes can fail on demand (${need})` : OF_TARGETS[need],

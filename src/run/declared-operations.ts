@@ -11,5 +11,9 @@ export function declaredOperations(
   const cluster = clusterOf(target);
   if (!isServer(target) || cluster === undefined) return undefined;
   const members = membersOf(target, layout).map(({ id }) => id);
-  return { members, keepsDisks: cluster.rejoinWith === 'old-disk' };
+  return {
+    members,
+    keepsDisks: cluster.rejoinWith === 'old-disk',
+    tasks: Object.keys(cluster.maintenance ?? {}),
+  };
 }

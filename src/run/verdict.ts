@@ -257,6 +257,13 @@ function idle(run: RunRecord): Reason[] {
   return [...ofNemeses, ...ofTriggers, ...ofLines];
 }
 
+/** A task that fails under another fault has tested what it was meant to. */
+function isInterruptedTask(task: FaultRecord, faults: readonly FaultRecord[]): boolean {
+  const overlaps = ({ atMs, untilMs }: FaultRecord): boolean =>
+    atMs <= (task.untilMs ?? Infinity) && task.atMs <= (untilMs ?? Infinity);
+  return task.kind === 'maintenance' && faults.some((each) => each.effectCount > 0 && overlaps(each));
+}
+
 /** A scheduled fault with its own parameters must take effect itself, even if others of its nemesis have. */
 function missedAims(run: RunRecord): Reason[] {
   return scheduleOutcomes(run.scenario.schedule, run.faults).flatMap(({ entry, name, records }): Reason[] => {
@@ -267,6 +274,7 @@ function missedAims(run: RunRecord): Reason[] {
       return triedEveryEntry(run) ? [{ code: 'missed-aim', subject: entry.fault, message }] : [];
     }
     if (records.some(({ effectCount }) => effectCount > 0)) return [];
+    if (isInterruptedTask(record, run.faults)) return [];
     // Shrinking makes a fault as small as the failure allows.
     if (record.isNegligible && isShrunk(run.scenario)) return [];
     const message = `${name} had no effect; ${whyIneffective(record) ?? 'check its nodes and port'}`;

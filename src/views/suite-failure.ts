@@ -22,6 +22,7 @@ const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
     drop: 'a silently dropped connection',
     kill: 'a killed process',
     'lost-disk': 'a lost disk',
+    maintenance: 'a maintenance task',
     membership: 'a membership change',
     memory: 'a memory limit',
     packet: 'an unreliable network',

@@ -47,6 +47,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'resource.cpu': true,
   'resource.memory': true,
   membership: true,
+  maintenance: true,
 };
 
 const catalog = new Catalog();

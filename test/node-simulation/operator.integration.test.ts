@@ -81,3 +81,38 @@ describe('membership', () => {
     expect(error.message).toMatch(message);
   });
 });
+
+describe('maintenance', () => {
+  it('runs the named task on members, and its success is the proof', async () => {
+    const input = { nemeses: ['maintenance'], nemesisOptions: { task: 'snapshot' }, nemesisIntervalS: 0.5 };
+    const { valid, reasons, faults } = await runCluster(input);
+    expect(valid, reasons.join()).toBe(true);
+    for (const { nodes, evidence } of faults)
+      expect(evidence).toMatchObject({ task: 'snapshot', completed: nodes });
+  });
+
+  it('lets a fault land inside a task, whose failure is no anomaly', async () => {
+    const snapshot = (atS, settings) => [atS, 1, 'maintenance', 'db-1', settings, { task: 'snapshot' }];
+    const { valid, reasons, faults } = await runCluster({
+      faults: [snapshot(1, {}), snapshot(3, { progress: 0.5 }), [3, 0.5, 'kill', 'db-1']],
+    });
+    expect(valid, reasons.join()).toBe(true);
+    const [whole, interrupted, kill] = faults;
+    expect((kill.atMs - interrupted.atMs) / whole.evidence.tookMs).toBeCloseTo(0.5, 1);
+    expect(interrupted).toMatchObject({
+      effectCount: 0,
+      evidence: { reason: expect.stringContaining('snapshot') },
+    });
+  });
+
+  it.each([
+    [
+      'a task that fails',
+      { edit: ['POST /snapshot', 'POST /backup'] },
+      /task "snapshot" .*404.*no such path/,
+    ],
+    ['an unknown task', { nemesisOptions: { task: 'list+snapshoot' } }, /did you mean "snapshot"/],
+  ])('rejects %s before the load', async (_, input, message) => {
+    await expect(runCluster({ ...input, nemeses: ['maintenance'] })).rejects.toThrow(message);
+  });
+});

@@ -11,12 +11,15 @@ import { withTable } from './marked-table.ts';
 function declarationFor(need: Capability): string | undefined {
   if (need.startsWith('failpoint.')) return `the failpoint \`${need.split('.')[1]}\``;
   if (need === 'membership') return '`membership`, or `leave` if it is a server';
+  if (need === 'maintenance') return '`maintenance`';
   return need === 'disk.loss' ? '`survivesLostDisks`' : undefined;
 }
 
 function cell({ needs }: Nemesis, { capabilities, serverCapabilities = [] }: Deployment): string {
   const programs =
-    capabilities.length > 0 && needs.every((need) => capabilities.includes(need) || declarationFor(need));
+    capabilities.length > 0 &&
+    needs.every((need) => capabilities.includes(need) || declarationFor(need)) &&
+    !needs.includes('maintenance');
   // The interpreter injects it, wherever servers run.
   const offered = serverCapabilities.length > 0 ? [...serverCapabilities, 'client.disconnect'] : [];
   const servers = needs.every((need) => offered.includes(need));

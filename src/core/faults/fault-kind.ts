@@ -28,6 +28,7 @@ const CAPABILITIES = {
   cpu: 'resource.cpu',
   memory: 'resource.memory',
   membership: 'membership',
+  maintenance: 'maintenance',
   api: 'failpoint.api',
   pods: 'failpoint.pods',
   watch: 'failpoint.watch',

@@ -25,14 +25,18 @@ export interface FaultSchedule {
 
 /** A schedule without a file, whose text `--schedule` accepts. */
 export function inlineSchedule(
-  entries: readonly Pick<ScheduledFault, 'atS' | 'forS' | 'fault' | 'on'>[],
+  entries: readonly (Pick<ScheduledFault, 'atS' | 'forS' | 'fault' | 'on'> &
+    Partial<Pick<ScheduledFault, 'settings' | 'texts'>>)[],
 ): FaultSchedule {
-  const items = entries.map(
-    ({ atS, forS, fault, on }) => `{at: ${atS}, fault: ${fault}, on: ${JSON.stringify(on)}, for: ${forS}}`,
-  );
+  const items = entries.map(({ atS, forS, fault, on, settings, texts }) => {
+    const more = Object.entries({ ...settings, ...texts }).map(
+      ([name, value]) => `, ${name}: ${JSON.stringify(value)}`,
+    );
+    return `{at: ${atS}, fault: ${fault}, on: ${JSON.stringify(on)}, for: ${forS}${more.join('')}}`;
+  });
   return {
     file: `[${items.join(', ')}]`,
-    faults: entries.map((entry) => ({ ...entry, settings: {}, line: 1 })),
+    faults: entries.map((entry) => ({ ...entry, settings: entry.settings ?? {}, line: 1 })),
   };
 }
 

@@ -46,6 +46,8 @@ export interface DeclaredOperations {
   readonly members: readonly NodeId[];
   /** A removed node must rejoin with its old disk. */
   readonly keepsDisks: boolean;
+  /** The names of its maintenance tasks. */
+  readonly tasks: readonly string[];
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
@@ -109,7 +111,7 @@ export interface Nemesis {
   /** What a user may set, on the command line or in a schedule. The generator receives the values. */
   readonly parameters?: Readonly<Record<string, FaultParameter>>;
   /** Why it cannot be run with these parameters, such as one that is missing. */
-  problemWith?(parameters: FaultParameters): string | undefined;
+  problemWith?(parameters: FaultParameters, declared?: DeclaredOperations): string | undefined;
   /**
    * Why a fault was too small to count, whatever the deployment observed; undefined if it was not.
    * `value` is that of the operation that injected it.

@@ -63,6 +63,7 @@ export const SERVER_CAPABILITIES: readonly Capability[] = [
   'disk.loss',
   'node.exec',
   'membership',
+  'maintenance',
 ];
 
 /** A server need not survive corruption, and may have no file in which it could detect any. */

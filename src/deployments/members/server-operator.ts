@@ -2,11 +2,13 @@
 import type { Capability, Faults, NodeHealth } from '../../core/cluster.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { ServerAccess } from '../linux/server/access.ts';
+import { Maintenance } from './maintenance.ts';
 import type { OperatorHost } from './operator-host.ts';
 import { ServerMembers } from './server-members.ts';
 
 export class ServerOperator {
   readonly members: ServerMembers | undefined;
+  readonly #maintenance: Maintenance | undefined;
   readonly #host: OperatorHost;
   readonly #closing = new AbortController();
 
@@ -16,7 +18,8 @@ export class ServerOperator {
     { cluster, readyTimeoutS }: ServerAccess,
     deployment: Omit<OperatorHost, 'cluster' | 'limitMs' | 'selectedNodes'>,
   ): ServerOperator | undefined {
-    if (cluster === undefined || !needs.includes('membership')) return undefined;
+    if (cluster === undefined || !(needs.includes('membership') || needs.includes('maintenance')))
+      return undefined;
     return new ServerOperator(
       { ...deployment, cluster, selectedNodes, limitMs: readyTimeoutS * 1000 },
       needs,
@@ -27,15 +30,17 @@ export class ServerOperator {
     const closed = this.#closing.signal;
     this.#host = host;
     this.members = needs.includes('membership') ? new ServerMembers(host, closed) : undefined;
+    this.#maintenance = needs.includes('maintenance') ? new Maintenance(host, closed) : undefined;
   }
 
-  get faults(): Pick<Faults, 'members'> {
-    const { members } = this;
-    return { ...(members && { members }) };
+  get faults(): Pick<Faults, 'members' | 'maintenance'> {
+    const [members, maintenance] = [this.members, this.#maintenance];
+    return { ...(members && { members }), ...(maintenance && { maintenance }) };
   }
 
   /** Tries everything once, so that a bad declaration fails before the load. Throws `BadInputError`. */
   async rehearse(): Promise<void> {
+    await this.#maintenance?.rehearse();
     await this.members?.rehearse();
   }
 

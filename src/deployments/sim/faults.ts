@@ -144,7 +144,16 @@ export interface SimFaults
   extends Required<
     Omit<
       Faults,
-      'deploys' | 'pods' | 'resources' | 'members' | 'failpoints' | 'connections' | 'proxy' | 'dns' | 'steps'
+      | 'deploys'
+      | 'pods'
+      | 'resources'
+      | 'members'
+      | 'maintenance'
+      | 'failpoints'
+      | 'connections'
+      | 'proxy'
+      | 'dns'
+      | 'steps'
     >
   > {
   readonly process: SimProcessFaults;

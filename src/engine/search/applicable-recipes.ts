@@ -14,6 +14,8 @@ const PRECONDITIONS: Readonly<Record<NonNullable<Recipe['requires']>, string>> =
   stores: 'stores (nodes that hold data)',
   workers: 'workers (nodes that call a dependency, but get no requests)',
   rareCalls: 'a rename, truncation or removal of a file that earlier seeds seldom reached',
+  removable: 'members that can leave (three or more, and a declared "leave")',
+  tasks: 'maintenance tasks (a declared "maintenance")',
 };
 
 const DECISIONS: Readonly<Record<keyof OpenOptions, string>> = {
@@ -32,7 +34,7 @@ export function whyInapplicable(
   facts: SystemFacts | undefined,
 ): string | undefined {
   if (facts === undefined && envWeight === undefined) return 'it is only for servers';
-  if (facts !== undefined && requires !== undefined && facts[requires].length === 0)
+  if (facts !== undefined && requires !== undefined && !facts[requires]?.length)
     return `it needs ${PRECONDITIONS[requires]}, and the soak has seen none`;
   const given = new Set(decides.filter((each) => !open[each]).map((each) => DECISIONS[each]));
   return given.size === 0 ? undefined : `your options or the target decide ${[...given].join(' and ')}`;

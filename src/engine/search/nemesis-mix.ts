@@ -2,7 +2,7 @@
  * Chooses the nemeses of a guided seed. Each nemesis keeps a fault active about half of the time. Under many
  * kinds of outage at once the system is mostly down, and a system that does nothing shows no anomaly. Faults
  * that only distort time leave it running and widen its races, so they are added independently. So are
- * membership changes, whose bugs need an outage in the middle of one.
+ * membership changes and maintenance, whose bugs need an outage in the middle of one.
  */
 
 import type { FaultKind } from '../../core/faults/fault-kind.ts';
@@ -32,6 +32,7 @@ const DISTORTION_RATIOS: Partial<Record<FaultKind, number>> = {
   packet: 0.4,
   'disk-slow': 0.25,
   membership: 0.3,
+  maintenance: 0.3,
 };
 
 /** Each joins the core in one of this many adaptive seeds. The rest share one place. */

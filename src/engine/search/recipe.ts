@@ -1,6 +1,7 @@
 /** What a recipe is. `recipes.ts` has the table. */
 import type { Capability } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { DeclaredOperations, Nemesis } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { Topology } from '../../views/search.ts';
@@ -8,8 +9,16 @@ import type { NemesisChoice } from '../seeds/swarm.ts';
 import type { OpenOptions } from './open-options.ts';
 import type { RareCall } from './rare-calls.ts';
 
+/** What the declaration of a cluster lets an operator do. */
+export interface OperatorFacts extends Partial<DeclaredOperations> {
+  /** The size of the run that the names of the members apply to. */
+  readonly nodeCount?: number;
+  /** The members, if they can leave. */
+  readonly removable?: readonly NodeId[];
+}
+
 /** What earlier seeds have shown about a server target. */
-export interface SystemFacts extends Topology {
+export interface SystemFacts extends Topology, OperatorFacts {
   /** The file calls that those seeds have reached only now and then. */
   readonly rareCalls: readonly RareCall[];
   /** The system did not serve a burst right after its start, so it may have to elect a leader first. */
@@ -70,7 +79,14 @@ export interface Recipe {
   /** The bugs that the recipe is meant for, for the manual. */
   readonly finds: string;
   /** The precondition: a server target must have some of these. */
-  readonly requires?: 'replicas' | 'dependencies' | 'stores' | 'workers' | 'rareCalls';
+  readonly requires?:
+    | 'replicas'
+    | 'dependencies'
+    | 'stores'
+    | 'workers'
+    | 'rareCalls'
+    | 'removable'
+    | 'tasks';
   /** A real deployment runs the recipe only if it has all of these. None has triggers or branches. */
   readonly needs?: readonly (Capability | 'simulator')[];
   /** The recipe runs only if the user has left these decisions open. */

@@ -6,6 +6,7 @@
  * explains any read. Most recipes therefore have only related kinds of faults.
  */
 import { BURST } from '../../core/burst.ts';
+import { OPERATOR_RECIPES } from './operator-recipes.ts';
 import type { Load, Recipe } from './recipe.ts';
 import {
   adaptiveFaults,
@@ -323,6 +324,7 @@ export const RECIPES: readonly Recipe[] = [
     needs: ['process.pause'],
     options: adaptiveFaults('partition', 'pause'),
   },
+  ...OPERATOR_RECIPES,
   {
     name: 'broken-connections',
     summary: 'Many resets',

@@ -4,6 +4,7 @@ import { Catalog } from '../../catalog.ts';
 import { isBurst } from '../../core/burst.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { scenarioOf } from '../seeds/seed.ts';
+import { OPERATOR_RECIPES, operatorFacts } from './operator-recipes.ts';
 import { BRANCH_RECIPE, RECIPES } from './recipes.ts';
 import { sampleScenario } from './sampler.ts';
 
@@ -58,7 +59,7 @@ it('adds no nemesis to an adaptive seed that its recipe already has', async () =
 
 const ON_SERVICE = { target: SERVICE, on: 'sim' };
 
-it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE))(
+it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE && !OPERATOR_RECIPES.includes(each)))(
   '$name keeps the options that it does not decide',
   async ({ name, decides }) => {
     const given = {
@@ -69,6 +70,22 @@ it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE))(
     };
     for (const scenario of await sample({ ...ON_SERVICE, ...given }, 3, name, LAYERED, 1))
       expect(scenario).toMatchObject(given);
+  },
+);
+
+it.each(OPERATOR_RECIPES)(
+  '$name aims each outage at the node and the time of some work',
+  async ({ name }) => {
+    const target = fileURLToPath(new URL('../../../test/fixtures/operated/target.yaml', import.meta.url));
+    const facts = { ...LAYERED, ...operatorFacts((await catalog.target(target)).plugin, 4) };
+    for (const { schedule } of await sample({ target, on: 'sim' }, 4, name, facts)) {
+      const work = schedule.faults.filter(({ settings }) => settings.progress > 0);
+      const aims = work.flatMap(({ atS, forS, on }) => [`${on} ${atS}`, `${on} ${atS + forS}`]);
+      const outages = schedule.faults.filter(({ fault }) => /kill|power|pause|partition/.test(fault));
+      expect(outages.length).toBeGreaterThan(1);
+      for (const { on, atS } of outages) expect(aims).toContain(`${on} ${atS}`);
+      expect(schedule.file).toMatch(/on: \["db-\d"\], for: \d+, progress: 0\.\d+/);
+    }
   },
 );
 

@@ -43,6 +43,7 @@ import { applicableRecipes, whyInapplicable } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
 import { openOptions } from './open-options.ts';
+import { operatorFacts } from './operator-recipes.ts';
 import { RareCalls } from './rare-calls.ts';
 import { canShorten, expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
@@ -219,7 +220,14 @@ export class Search {
     if (this.#declared === undefined) return undefined;
     const topology = this.#observed ?? assumedTopology(this.#declared);
     const warmUp = this.#warmUp.seconds > 0 && { warmUpS: this.#warmUp.seconds };
-    return { ...topology, rareCalls: this.#rareCalls.list(), servesLate: this.#servesLate, ...warmUp };
+    const operator = operatorFacts(this.#target, this.#input.nodes ?? this.#target.nodeCount);
+    return {
+      ...topology,
+      ...operator,
+      rareCalls: this.#rareCalls.list(),
+      servesLate: this.#servesLate,
+      ...warmUp,
+    };
   }
 
   #weights(): Map<Recipe, number> {

@@ -2,7 +2,7 @@
 import { isPath } from '../../catalog.ts';
 import { type Capability, CLIENTS } from '../../core/cluster.ts';
 import { BadInputError } from '../../core/errors.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { DeclaredOperations, Nemesis } from '../../core/faults/nemesis.ts';
 import type { FaultParameter, FaultParameters } from '../../core/faults/parameters.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -18,6 +18,7 @@ export type GivenParameters = Readonly<Record<string, string | number>>;
 export interface ParameterSetting {
   readonly layout: readonly NodeLayout[];
   readonly capabilities: readonly Capability[];
+  readonly declared?: DeclaredOperations | undefined;
 }
 
 const CLIENTS_WORD = 'clients';
@@ -77,7 +78,7 @@ export function problemWithParameters(
   const { from, to } = parameters;
   if (Array.isArray(from) && from.length === 1 && String(from) === String(to))
     return '"from" and "to" are the same, so there is no link between them';
-  return nemesis.problemWith?.(parameters);
+  return nemesis.problemWith?.(parameters, setting.declared);
 }
 
 function problemWithValue(

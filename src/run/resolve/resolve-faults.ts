@@ -16,6 +16,7 @@ import type { Deployment } from '../../deployments/deployment.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
 import { capabilitiesOf, sampledCapabilities, type TargetDeployment } from '../capabilities.ts';
+import { declaredOperations } from '../declared-operations.ts';
 import { roundCount, roundsPerRotation } from '../rounds.ts';
 import { nemesisFor } from '../scheduled-faults.ts';
 import { tooFewNodes } from './cluster-size.ts';
@@ -60,7 +61,11 @@ export async function resolveFaults(input: FaultInput, setting: FaultSetting): P
   );
   const nemesisOptions = resolveNemesisOptions(input.nemesisOptions ?? {}, nemeses);
   const layout = layoutOf(setting.target, setting.nodes, setting.settings);
-  const fit = { layout, capabilities: capabilitiesOf(setting) };
+  const fit = {
+    layout,
+    capabilities: capabilitiesOf(setting),
+    declared: declaredOperations(setting.target, layout),
+  };
   const problemOf = (nemesis: Nemesis, own?: GivenParameters): string | undefined =>
     problemWithParameters(nemesis, { ...optionsFor(nemesis.name, nemesisOptions), ...own }, fit);
   for (const fault of faults.schedule?.faults ?? []) {

@@ -203,6 +203,10 @@ const KINDS: ReadonlyMap<string | undefined, KindWords> = new Map(
       noun: 'lost disk',
       wording: ({ their, was, when }) => `${their('disk')} ${was} wiped ${when}`,
     },
+    maintenance: {
+      noun: 'maintenance task',
+      wording: ({ value, who, when }) => `the task "${value.task}" was started for ${who} ${when}`,
+    },
     membership: { noun: 'membership change', wording: membership },
     memory: {
       noun: 'memory limit',
