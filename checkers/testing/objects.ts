@@ -58,16 +58,19 @@ const kv: AtomicObject = {
     asks('put', fc.tuple(keys, texts)),
     asks('append', fc.tuple(keys, texts)),
     asks('delete', keys),
+    asks('test-and-delete', keys),
     asks('range', fc.constantFrom([null, 'b'], ['b', null], ['a', 'b'], ['d', null])),
   ),
   answer(state: Entries, { f, value }) {
     if (f === 'get') return state[value as string] ?? '';
+    if (f === 'test-and-delete') return (value as string) in state;
     if (f !== 'range') return value;
     const [from, to] = value as [string | null, string | null];
     return Object.entries(state).filter(([key]) => key >= (from ?? '') && (to === null || key < to));
   },
   defect(salt, { f, value }) {
     if (f === 'get') return ['', 'x', 'xy'][salt];
+    if (f === 'test-and-delete') return salt > 0;
     return f === 'range' ? [['a', 'x']].slice(salt) : value;
   },
 };

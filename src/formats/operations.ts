@@ -15,7 +15,7 @@ import { ADD_RESULT, isCounterStep, WRITE_RESULT } from './mapping/result-conven
 import { flagOf, isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
 import type { Cell, Outcomes } from './outcomes.ts';
 import { BOUNDS_ADVICE, rangeEntries } from './ranges.ts';
-import { argumentOf, checkSuccess, falseFlagOf, isOverwrite, isRead } from './vocabulary.ts';
+import { argumentOf, checkSuccess, falseFlagOf, isOverwrite, isRead, KEY_FOUND } from './vocabulary.ts';
 
 export interface Request {
   readonly f: unknown;
@@ -91,7 +91,7 @@ export class Operations {
     return restated;
   }
 
-  /** Applies a missing acknowledgement, a previous value, a revision or a TTL to a response. */
+  /** Applies a missing acknowledgement, a count, a previous value, a revision or a TTL to a response. */
   #qualified(record: OpFields, request: Request, response: Response): Response {
     const mapping = this.#mapping;
     if (response.type !== 'ok') return response;
@@ -102,6 +102,8 @@ export class Operations {
       mapping.unacknowledgedCodes.includes(codeOf(mark.in(record)))
     )
       return { type: 'info', result: request.argument, error: 'unacknowledged' };
+    if (request.kind === 'delete' && response.error === undefined && this.#hasFoundKey(record))
+      return { ...response, error: KEY_FOUND };
     if (this.#hasSwaps && isOverwrite(request.kind)) {
       if (mapping.shape === 'events' && request.key === undefined && Array.isArray(request.argument))
         throw new LineError('previous values cannot be checked if the written value may hold a key');
@@ -115,6 +117,14 @@ export class Operations {
     if (!isExcused || !isRead(request.kind)) return response;
     this.#excusedReads++;
     return { type: 'fail', result: request.argument, error: 'unchecked' };
+  }
+
+  #hasFoundKey(record: OpFields): boolean {
+    const { columns, outcomeColumns } = this.#mapping;
+    return (
+      columns.removed.some((column) => flagOf(column.in(record))) ||
+      outcomeColumns.some(({ column, role }) => role === 'found' && flagOf(column.in(record)))
+    );
   }
 
   /** The request of a record. A completion takes what it omits from its invocation. Throws `LineError`. */
@@ -301,6 +311,7 @@ export class Operations {
 
   #noteUnchecked({ f, kind, argument }: Request, returned: unknown): void {
     const isData = Boolean(returned) && returned !== true && kind !== 'cas';
+    if (kind === 'delete' && this.#mapping.has('removed')) return;
     if (isData && (kind === 'add' || (WRITES.includes(kind) && returned !== argument)))
       this.#unchecked.add(f);
   }

@@ -68,6 +68,9 @@ const UPDATES: ReadonlySet<string> = new Set([
 /** The error of a failed cas that has none. `failObserves` counts it as a mismatch, as Porcupine does. */
 export const NO_REASON = 'no-reason';
 
+/** The remark on a delete that reports having removed its key, as `not-found` is on one that has not. */
+export const KEY_FOUND = 'found';
+
 const NO_ERROR = /^(ok|<?nil>?|null|none|no_?error|success|-)$/i;
 const SUCCESS_FLAG = /^(ok|success|succeeded|swapped|applied)\??$/i;
 

@@ -16,6 +16,7 @@ import {
   stepByEffect,
   type Wording,
 } from './model.ts';
+import { deletionEffect, deletionWording, TEST_AND_DELETE } from './test-and-delete.ts';
 
 type Entries = Readonly<Record<string, string>>;
 
@@ -23,7 +24,7 @@ type Entries = Readonly<Record<string, string>>;
 const CELL = '';
 
 interface Access {
-  readonly f: 'get' | 'put' | 'append' | 'delete' | 'cas';
+  readonly f: 'get' | 'put' | 'append' | 'delete' | 'test-and-delete' | 'cas';
   readonly key: string;
   /** The string put or appended, or the result of a get (undefined if the get did not complete). */
   readonly text: string | undefined;
@@ -44,7 +45,7 @@ function textOf(value: unknown): string | undefined {
 /** Parses a single-key operation; undefined for any other operation or a malformed one. */
 function accessOf(op: ModelOp): Access | undefined {
   const { f, value, output, outcome } = op;
-  if (f === 'get' || f === 'delete') {
+  if (f === 'get' || f === 'delete' || f === 'test-and-delete') {
     const key = keyOf(value);
     const text = f === 'get' && outcome === 'ok' ? textOf(output) : undefined;
     const isRead = f === 'get' && outcome === 'ok';
@@ -137,8 +138,7 @@ function kindOf(op: ModelOp, range: Range | undefined): OpKind | undefined {
   if (range) return 'pure';
   const access = accessOf(op);
   if (!access) return undefined;
-  if (access.f === 'cas') return kindOfEffect(effectOf(access, op)!);
-  return access.f === 'get' ? 'pure' : 'blind';
+  return access.f === 'append' ? 'blind' : kindOfEffect(effectOf(access, op)!);
 }
 
 function touchedKeys(op: ModelOp, range: Range | undefined): Footprint {
@@ -169,11 +169,12 @@ function stepOfCell(state: string, access: Access, op: ModelOp): string | undefi
   return effect ? (stepByEffect(state, effect) as string | undefined) : state + access.text!;
 }
 
-function effectOf({ f, text, expected }: Access, { outcome }: ModelOp): Effect | undefined {
+function effectOf({ f, text, expected }: Access, op: ModelOp): Effect | undefined {
   if (f === 'append') return undefined;
+  if (f === 'test-and-delete') return deletionEffect(op, '');
   if (f === 'get') return text === undefined ? {} : { needs: text };
   if (f !== 'cas') return { sets: text ?? '' };
-  if (outcome === 'fail') return { denies: expected };
+  if (op.outcome === 'fail') return { denies: expected };
   return expected === text ? { needs: expected } : { needs: expected, sets: text };
 }
 
@@ -243,7 +244,8 @@ function describe(op: ModelOp, names: readonly string[] = []): Wording {
     if (op.outcome !== 'fail') return { noun: `cas from ${change}`, did: `changed ${change}` };
     return { noun: `failed cas from ${change}`, did: `did not find ${formatValue(expected)}${at}` };
   }
-  if (f === 'delete') return { noun: `delete${at}`, did: `deleted what was there${at}` };
+  if (f === 'delete') return deletionWording({ ...op, output: undefined }, at);
+  if (f === 'test-and-delete') return deletionWording(op, at);
   const what = text === undefined ? '' : ` ${formatValue(text)}`;
   const did = { get: 'got', put: 'put', append: 'appended' }[f];
   return { noun: `${f}${what === '' ? '' : ` of${what}`}${at}`, did: `${did}${what}${at}` };
@@ -267,6 +269,7 @@ export const kv: Model = {
       doc: 'Adds to the end of the value of the key.',
     },
     { f: 'delete', takes: 'key', gives: 'anything', doc: 'Removes the key.' },
+    TEST_AND_DELETE,
     {
       f: 'cas',
       takes: '[key, expected, next], where null means absent',

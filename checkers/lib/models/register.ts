@@ -1,8 +1,10 @@
 /** A read/write register, initially null. */
 import { type Effect, formatValue, kindOfEffect, type Model, type ModelOp, stepByEffect } from './model.ts';
+import { deletionEffect, deletionWording, TEST_AND_DELETE } from './test-and-delete.ts';
 
 function effectOf(op: ModelOp): Effect | undefined {
   if (op.f === 'write') return { sets: op.value ?? null };
+  if (op.f === TEST_AND_DELETE.f) return deletionEffect(op, null);
   if (op.f !== 'read') return undefined;
   return op.outcome === 'ok' ? { needs: op.output ?? null } : {};
 }
@@ -13,6 +15,7 @@ export const register: Model = {
   operations: [
     { f: 'read', takes: 'null', gives: 'the value', doc: 'Returns the value that was written last.' },
     { f: 'write', takes: 'any value', gives: 'the same', doc: 'Replaces the value.' },
+    { ...TEST_AND_DELETE, takes: 'null' },
   ],
   init: null,
   effect: effectOf,
@@ -25,6 +28,7 @@ export const register: Model = {
     return effect && stepByEffect(state, effect);
   },
   describe(op) {
+    if (op.f === TEST_AND_DELETE.f) return deletionWording(op);
     if (op.f === 'write') {
       const value = formatValue(op.value);
       return { noun: `write of ${value}`, did: `wrote ${value}` };

@@ -5,7 +5,7 @@
 import { KeyedRandom } from '../../../src/core/random.ts';
 import { History, type NewOp } from '../../../src/index.ts';
 
-type Mutator = 'put' | 'delete' | 'cas' | 'append';
+type Mutator = 'put' | 'delete' | 'test-and-delete' | 'cas' | 'append';
 
 export interface KvLoad {
   readonly seed: number;
@@ -116,10 +116,10 @@ export function kvHistory(load: KvLoad): History {
     const { f, key, text, expected } = request;
     if (f === 'get') return { type: 'ok', value: current(key) };
     if (f === 'range') return { type: 'ok', value: scan(request) };
-    const value = argument(request);
+    const value = f === 'test-and-delete' ? current(key) !== '' : argument(request);
     if (f === 'cas' && current(key) !== expected)
       return { type: 'fail', value, error: 'precondition-failed' };
-    versions[key]!.push(f === 'delete' ? '' : f === 'append' ? current(key) + text : text);
+    versions[key]!.push(f.endsWith('delete') ? '' : f === 'append' ? current(key) + text : text);
     return { type: 'ok', value };
   }
 

@@ -26,7 +26,7 @@ export const smallLoads: fc.Arbitrary<KvLoad> = fc.noBias(
     clients: fc.integer({ min: 2, max: 7 }),
     keys: fc.integer({ min: 2, max: 4 }),
     width: fc.integer({ min: 2, max: 4 }),
-    mutators: fc.array(fc.constantFrom('put', 'put', 'delete', 'cas', 'append'), {
+    mutators: fc.array(fc.constantFrom('put', 'put', 'delete', 'test-and-delete', 'cas', 'append'), {
       minLength: 1,
       maxLength: 4,
     }),

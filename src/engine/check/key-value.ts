@@ -5,9 +5,13 @@
 import type { History } from '../../core/history/history.ts';
 import type { Op } from '../../core/history/op.ts';
 import { saysNoKey, wordOf } from '../../formats/outcome-words.ts';
+import { KEY_FOUND } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { hasEvent, mapped } from './client-events.ts';
+
+/** The operation of the models that deletes a key, and returns whether it had a value. */
+export const TEST_AND_DELETE = 'test-and-delete';
 
 const REGISTER_OPTIONS: readonly string[] = ['init', 'anyInit', 'numbersAsText'];
 
@@ -39,32 +43,48 @@ export function asRegisters(subject: LoadedHistory): LoadedHistory {
     if (op.f === 'put') return { ...op, f: 'write' };
     if (op.f === 'get')
       return { ...op, f: 'read', value: op.value === '' && isEmptyTextAbsent ? null : op.value };
-    const completion = store.op(Math.max(op.index, store.pairOf(op.index)));
-    return { ...op, f: isDeleteOfNothing(completion) ? 'read' : 'write', value: null };
+    return asRegisterDelete(store, op);
   });
   const note = 'each key is checked as a register; a delete writes null, or reads null if it found no key';
   return { ...subject, history, notes: [...subject.notes, note] };
 }
 
-/** With `--model cas-register`, a delete that found no key is a read of null, as it is in `asRegisters`. */
+/**
+ * Makes deletes observe what they report: with `--model cas-register`, as `asRegisters` does, and in any
+ * model if the user has renamed them to `test-and-delete`.
+ */
 export function withObservingDeletes(subject: LoadedHistory, request: CheckerRequest): LoadedHistory {
   const { history } = subject;
-  if (
-    (request.model ?? request.checkerOptions?.model) !== 'cas-register' ||
-    !hasEvent(history, isDeleteOfNothing)
-  )
+  const isOfRegisters = (request.model ?? request.checkerOptions?.model) === 'cas-register';
+  if (!(isOfRegisters || history.fs.includes(TEST_AND_DELETE)) || !hasReportingDeletes(history))
     return subject;
-  const completionOf = ({ index }: Op) => history.op(Math.max(index, history.pairOf(index)));
-  return {
-    ...subject,
-    history: mapped(history, (op) => (isDeleteOfNothing(completionOf(op)) ? { ...op, f: 'read' } : op)),
+  const observing = (op: Op): Op => {
+    if (foundKey(completionOf(history, op)) === undefined) return op;
+    if (op.f !== TEST_AND_DELETE) return asRegisterDelete(history, op);
+    return op.type === 'ok' ? { ...op, value: foundKey(op) } : op;
   };
+  return { ...subject, history: mapped(history, observing) };
 }
 
-/** In a store with `cas`, a delete has been renamed to a write of null. */
-export function isDeleteOfNothing({ type, f, value, error }: Op): boolean {
-  const isDelete = f === 'delete' || (f === 'write' && value === null);
-  return type === 'ok' && isDelete && error !== undefined && saysNoKey(wordOf(error));
+function asRegisterDelete(history: History, op: Op): Op {
+  const found = foundKey(completionOf(history, op));
+  if (found) return { ...op, f: TEST_AND_DELETE, value: op.type === 'ok' ? true : null };
+  return { ...op, f: found === false ? 'read' : 'write', value: null };
+}
+
+function completionOf(history: History, { index }: Op): Op {
+  return history.op(Math.max(index, history.pairOf(index)));
+}
+
+export function hasReportingDeletes(history: History): boolean {
+  return hasEvent(history, (op) => foundKey(op) !== undefined);
+}
+
+/** Undefined unless this completes a delete that says so. In a store with `cas`, that is a write of null. */
+function foundKey({ type, f, value, error }: Op): boolean | undefined {
+  const isDelete = f === 'delete' || f === TEST_AND_DELETE || (f === 'write' && value === null);
+  if (type !== 'ok' || !isDelete || error === undefined) return undefined;
+  return saysNoKey(wordOf(error)) ? false : error === KEY_FOUND || undefined;
 }
 
 /** True if the clients themselves tell apart two values that `kv` equates. */

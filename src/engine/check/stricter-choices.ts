@@ -9,7 +9,7 @@ import { NO_REASON } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckerRequest, type Choice, clientFs, optionNamesOf } from './checker-selection.ts';
 import { hasEvent } from './client-events.ts';
-import { distinguishesEqualTexts, isDeleteOfNothing, isPlainStore } from './key-value.ts';
+import { distinguishesEqualTexts, hasReportingDeletes, isPlainStore, TEST_AND_DELETE } from './key-value.ts';
 
 interface Rule {
   /** The checker that the operations have suggested. */
@@ -36,6 +36,8 @@ export interface StricterChoice {
 /** The search for an order of transactions is exponential, and rarely ends on a longer history. */
 const SEARCHED_EVENTS_MAX = 2000;
 const CONCURRENT_EVENTS_MAX = 200;
+
+const TRUTHFUL_DELETES = 'the result of a delete says whether the key existed';
 
 const RULES: readonly Rule[] = [
   {
@@ -93,15 +95,22 @@ const RULES: readonly Rule[] = [
   {
     after: 'linearizable',
     option: ['model', 'register'],
-    promise: 'a delete reports a missing key only when the key is missing',
-    isPlausible: ({ history }) => isPlainStore(history) && hasEvent(history, isDeleteOfNothing),
+    promise: TRUTHFUL_DELETES,
+    isPlausible: ({ history }) => isPlainStore(history) && hasReportingDeletes(history),
   },
   {
     after: 'linearizable',
     option: ['model', 'cas-register'],
-    promise: 'a delete reports a missing key only when the key is missing',
+    promise: TRUTHFUL_DELETES,
+    isPlausible: ({ history }, { model }) => model === 'cas-register' && hasReportingDeletes(history),
+  },
+  {
+    after: 'linearizable',
+    option: ['model', 'kv'],
+    renames: ['delete', TEST_AND_DELETE],
+    promise: TRUTHFUL_DELETES,
     isPlausible: ({ history }, { model }) =>
-      model === 'cas-register' && history.fs.includes('cas') && hasEvent(history, isDeleteOfNothing),
+      model === 'kv' && !isPlainStore(history) && hasReportingDeletes(history),
   },
   { after: 'monotonic', checker: 'counter', promise: 'the counter starts at 0' },
   {

@@ -115,32 +115,44 @@ function showsRefusals(
 }
 
 /**
- * Redis and SQL return how many keys a delete removed, so a 0 for a key that was just read shows a loss. If a
- * put returns 0 too, the number is a status code.
+ * Redis and SQL return how many keys a delete removed, so a 0 for a key that was just read shows a loss, and
+ * a 1 for a deleted key shows that it came back. If a put returns 0 too, the number is a status code.
  */
 export function askAboutDeleteCounts(draft: Draft): Question | undefined {
   const { mapping, calls } = draft;
   const deletes = calls.filter(({ kind }) => kind === 'delete');
   if (!draft.lacks('removed') || deletes.length === 0) return undefined;
-  const updates = calls.filter((call) => call.kind !== 'delete' && call.kind !== 'cas' && !observes(call));
-  const mayCount = (column: Column) => {
-    const flags = responseCells(column, deletes).map(flagOf);
-    const hasZero = responseCells(column, updates).some((each) => flagOf(each) === false);
-    return flags.includes(false) && !flags.includes(undefined) && !hasZero;
-  };
-  const output = mapping.columns.output.find(
-    (column) => mayCount(column) && responseCells(column, deletes).includes(0),
-  );
-  if (output !== undefined) return draft.bindOne('removed', [output]);
-  // A column that other calls fill too may be a size, which is 0 for every delete.
+  const others = calls.filter(({ kind }) => kind !== 'delete');
+  const updates = others.filter((call) => call.kind !== 'cas' && !observes(call));
+  const flagsIn = (column: Column, some: readonly SampledCall[]) => responseCells(column, some).map(flagOf);
+  const says = (column: Column, flag: boolean | undefined) => flagsIn(column, deletes).includes(flag);
+  const hasFlags = (column: Column) => flagsIn(column, deletes).length > 0 && !says(column, undefined);
+  // A `true` that every update returns only acknowledges it.
+  const acknowledges = (column: Column) =>
+    !says(column, false) && responseCells(column, updates).includes(true);
+  const mayCount = (column: Column) =>
+    hasFlags(column) && !flagsIn(column, updates).includes(false) && !acknowledges(column);
+  const outputs = mapping.columns.output.filter(mayCount);
+  // A `false` may also say that the delete failed, and a constant 1 that it succeeded.
+  const count = outputs.find((column) => responseCells(column, deletes).includes(0));
+  if (count !== undefined) return draft.bindOne('removed', [count]);
+  // A column that other calls fill too may be a size, which is 0 for every delete, or a constant.
   const isOwn = (column: Column) =>
-    calls.every(({ kind, response }) => kind === 'delete' || !response || isBlank(column.in(response))) ||
-    (responseCells(column, deletes).includes(1) &&
-      responseCells(column, updates).every((each) => each === 1));
-  const candidates = draft.spare().filter((column) => mayCount(column) && isOwn(column));
+    flagsIn(column, others).length === 0 ||
+    (says(column, true) &&
+      responseCells(column, updates).every((each) => each === 1) &&
+      calls.some(({ response }) => response && !flagOf(column.in(response))));
+  const spare = draft.spare().filter((column) => mayCount(column) && isOwn(column));
+  // The column of values may hold every result, unless it holds the key of a delete.
+  const values = mapping.has('key') && !mapping.has('output') ? mapping.columns.value : [];
+  const candidates = [...outputs, ...spare, ...values.filter((each) => hasFlags(each) && says(each, true))];
   if (candidates.length === 0) return undefined;
+  const literal =
+    spare.length === candidates.length
+      ? ignoring(spare)
+      : { options: { fields: { removed: '' } }, isLiteral: true };
   return {
     message: `${quotedNames(candidates.map(({ path }) => path))} may say whether a delete found its key`,
-    answers: [...whichColumn('removed', candidates).answers, ignoring(candidates)],
+    answers: [...whichColumn('removed', candidates).answers, literal],
   };
 }
