@@ -65,6 +65,7 @@ export interface LoadedHistory {
   /** For a file of several runs: each of them, by its id. */
   readonly runs?: ReadonlyMap<string, LoadedHistory> | undefined;
   readonly deferred?: readonly (Omit<DeferredQuestion, 'readings'> & { readings(): LoadedHistory[] })[];
+  readonly suggested?: readonly (() => LoadedHistory[])[];
   /** The file's column of results, unless the user has named it. */
   readonly resultColumn?: string | undefined;
 }
@@ -186,7 +187,10 @@ function loadFile(request: HistoryRequest, wanted: 'all' | 'literal'): LoadedHis
   return readingsOf(paths, options, wanted).map((reading) => loaded(reading, paths.join(' + ')));
 }
 
-function loaded({ read, runs, deferred = [], ...reading }: Reading, name: string): LoadedHistory {
+function loaded(
+  { read, runs, deferred = [], suggested = [], ...reading }: Reading,
+  name: string,
+): LoadedHistory {
   const { title, realtime, isExcerpt = false } = FORMATS[read.format];
   return {
     ...read,
@@ -201,6 +205,7 @@ function loaded({ read, runs, deferred = [], ...reading }: Reading, name: string
       ...each,
       readings: () => each.readings().map((other) => loaded(other, name)),
     })),
+    suggested: suggested.map((readings) => () => readings().map((other) => loaded(other, name))),
   };
 }
 

@@ -119,11 +119,13 @@ export class Operations {
     return { type: 'fail', result: request.argument, error: 'unchecked' };
   }
 
-  #hasFoundKey(record: OpFields): boolean {
+  /** What a delete says about its key, if anything. */
+  #hasFoundKey(record: OpFields): boolean | undefined {
     const { columns, outcomeColumns } = this.#mapping;
+    const cell = columns.removed[0]?.in(record);
+    if (!isBlank(cell)) return flagOf(cell);
     return (
-      columns.removed.some((column) => flagOf(column.in(record))) ||
-      outcomeColumns.some(({ column, role }) => role === 'found' && flagOf(column.in(record)))
+      outcomeColumns.some(({ column, role }) => role === 'found' && flagOf(column.in(record))) || undefined
     );
   }
 
@@ -336,7 +338,7 @@ export class Operations {
       if (value !== undefined && (!isForCas || kind === 'cas'))
         cells.push({ path: column.path, value, role, isOutput });
     }
-    if (kind === 'delete' && flagOf(mapping.get('removed', record)) === false)
+    if (kind === 'delete' && this.#hasFoundKey(record) === false)
       cells.push({ path: mapping.path('removed'), value: 'absent', role: 'status', isOutput: true });
     const value = this.#isValueShared ? mapping.get('value', record) : undefined;
     let output = mapping.get('output', record);

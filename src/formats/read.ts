@@ -59,6 +59,8 @@ export interface Reading extends Pick<Answer, 'isRelaxed' | 'isLossy'> {
   readonly runs?: ReadonlyMap<string, Reading> | undefined;
   /** The questions whose other answers matter only if this reading is not valid. */
   readonly deferred?: readonly DeferredQuestion[];
+  /** For each option that a question only suggests: its readings. Each call reads the file again. */
+  readonly suggested?: readonly (() => Reading[])[] | undefined;
 }
 
 export interface DeferredQuestion {
@@ -114,9 +116,12 @@ interface Attempt {
 class Reader {
   readonly #files: HistoryFiles;
   readonly #profiler: Profiler;
+  readonly #given: MappingOptions;
   #branches = 1;
 
-  constructor(files: HistoryFiles, { fields = {}, ignoreFields = [] }: MappingOptions) {
+  constructor(files: HistoryFiles, given: MappingOptions) {
+    const { fields = {}, ignoreFields = [] } = given;
+    this.#given = given;
     this.#files = files;
     const profiler = new Profiler(files.line, {
       ignored: ignoreFields,
@@ -152,6 +157,10 @@ class Reader {
     const readings: Reading[] = [];
     let firstRejection: BadInputError | undefined;
     this.#branches += question.answers.length - 1;
+    // A suggestion may make the earlier answers needless, so it starts from the user's options.
+    const suggested = question.suggestions?.map(
+      (answer) => () => this.#laterReadings(this.#given, { message: question.message, answers: [answer] }),
+    );
     for (const answer of question.answers) {
       if (this.#branches > READINGS_MAX) break;
       try {
@@ -161,6 +170,7 @@ class Reader {
           readings.push({
             ...reading,
             choice: `${asFlags(answer.options)} ${reading.choice}`.trim(),
+            suggested: reading.suggested ?? suggested,
             answers: [
               { question: ambiguity.message, flags: asFlags(answer.options) },
               ...(reading.answers ?? []),
@@ -213,16 +223,19 @@ class Reader {
   #deferred(options: MappingOptions, question: Question): DeferredQuestion {
     const literal = question.answers.find(({ isLiteral }) => isLiteral)!;
     const others = { ...question, answers: question.answers.filter((each) => each !== literal) };
-    const readings = (): Reading[] => {
-      this.#branches = 1;
-      try {
-        return this.allReadings(options, { questions: [others] });
-      } catch (thrown) {
-        if (thrown instanceof BadInputError) return [];
-        throw thrown;
-      }
-    };
+    const readings = () => this.#laterReadings(options, others);
     return { question: this.#rejection(question).message, flags: asFlags(literal.options), readings };
+  }
+
+  /** The readings under answers that were not needed at first. A rejection only rules them out. */
+  #laterReadings(options: MappingOptions, question: Question): Reading[] {
+    this.#branches = 1;
+    try {
+      return this.allReadings(options, { questions: [question] });
+    } catch (thrown) {
+      if (thrown instanceof BadInputError) return [];
+      throw thrown;
+    }
   }
 
   #reading(mapping: Mapping, format: FormatName, id: string, run: RecordedHistory): Reading {

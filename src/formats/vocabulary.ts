@@ -71,6 +71,9 @@ export const NO_REASON = 'no-reason';
 /** The remark on a delete that reports having removed its key, as `not-found` is on one that has not. */
 export const KEY_FOUND = 'found';
 
+/** The operation of the models that deletes a key, and returns whether it had a value. */
+export const TEST_AND_DELETE = 'test-and-delete';
+
 const NO_ERROR = /^(ok|<?nil>?|null|none|no_?error|success|-)$/i;
 const SUCCESS_FLAG = /^(ok|success|succeeded|swapped|applied)\??$/i;
 

@@ -4,6 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { wordsOf } from '../../src/core/escaping/shell-word.ts';
 import { scaled } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
+import { csvText } from './recorders.ts';
+import { type Draw, SIMULATIONS, UNRELATED, withColumns } from './simulated-logs.ts';
 
 const csv = (...rows: string[]) => `${rows.join('\n')}\n`;
 const jsonLines = (records) => csv(...records.map((each) => JSON.stringify(each)));
@@ -19,7 +21,7 @@ async function check(history: string, options = '') {
   const result = await run(['check', 'history', ...wordsOf(options)]);
   // Every command that is offered must give the verdict that is promised for it.
   for (const { valid, command } of result.alternatives ?? [])
-    expect((await run(wordsOf(command).slice(3))).valid, command).toBe(valid);
+    expect((await run(wordsOf(command).slice(3))).valid, `${command}\n${history}`).toBe(valid);
   return result;
 }
 
@@ -449,7 +451,7 @@ describe('a part of the key', () => {
       row.replace(/\d+$/, (time) => `${1.8e12 + Number(time)},k,0,${row.length}`),
     );
     const { alternatives, notes } = await check(csv('who,op,value,ts,key,a,b', ...rows));
-    expect(alternatives.map(({ valid }) => valid)).toEqual([false]);
+    expect(alternatives.map(({ command }) => command).join()).not.toMatch(/key=|run=/);
     expect(notes.join()).toContain('--fields duration=b');
   });
 });
@@ -727,31 +729,11 @@ it('shows the witness of the reading that explains most of the history', async (
 });
 
 describe('a file with unrelated columns', () => {
-  type Random = (bound: number) => number;
-  const UNRELATED: Record<string, (call, row: number, random: Random) => unknown> = {
-    request_id: (_, row) => `r-${7919 * (row + 1)}`,
-    row: (_, row) => row,
-    host: ({ client }) => `host${client}`,
-    server: (_, __, random) => `n${random(3)}`,
-    latency: ({ start, end }) => end - start,
-    bytes: (_, __, random) => 40 + random(900),
-    size: ({ value }) => String(value ?? '').length,
-    region: ({ client }) => ['east', 'west'][client % 2],
-    batch: (_, row) => Math.floor(row / 8),
-    half: (_, row) => (row < 20 ? 'first' : 'second'),
-    logged: ({ end }) => new Date(end + 3).toISOString(),
-    wall: ({ end }) => new Date(end).toISOString().slice(11, 19),
-    version: () => 3,
-    debug: () => false,
-    cached: (_, __, random) => random(2) === 0,
-    attempt: (_, __, random) => Number(random(5) === 0),
-  };
-
   /**
    * Each call takes effect at an instant inside its interval. The defect is a read of the first value at the
    * end.
    */
-  function simulated(random: Random, hasDefect: boolean) {
+  function simulated(random: Draw, hasDefect: boolean) {
     const state = new Map<string, string>();
     const calls = Array.from({ length: 40 }, (_, i) => {
       const [key, at] = [`k${i < 2 ? 0 : random(2)}`, 1.8e12 + 100 * i];
@@ -808,5 +790,175 @@ describe('a file with unrelated columns', () => {
       },
     );
     await fc.assert(keepsVerdict, { seed: 1, numRuns: scaled(60, 1500), endOnFailure: true });
+  });
+});
+
+/** Calls one after another, each as `client,op,key,value` and the further columns. */
+const log = (columns: string, rows: string) =>
+  csv(
+    `start,end,client,op,key,value,${columns}`,
+    ...rows
+      .trim()
+      .split(/\s+/)
+      .map((row, i) => `${10 * i},${10 * i + 5},${row}`),
+  );
+
+describe('a wrong read that only a part of the key shows', () => {
+  /** Each value is read back, by another client. The last read returns the value of another cell. */
+  const readBacks = (cellOf: (round: number) => string, lastCell: string) =>
+    Array.from({ length: 12 }, (_, i) => {
+      return `${i % 2},put,k,v${i},${cellOf(i)} 2,get,k,v${i},${i < 11 ? cellOf(i) : lastCell}`;
+    }).join(' ');
+  const fields = (round: number) => 'pqrqprrpqprq'[round]!;
+
+  it('is found by the reads that keep to their cell', async () => {
+    await expectChoice(log('z', readBacks(fields, 'p')), 'key=key+z', false);
+    expect(await verdict(log('z', readBacks(fields, 'q')))).toBe(true);
+  });
+
+  it('is found in a file without another key', async () => {
+    const keyless = log('z', readBacks(fields, 'p')).replace('key,', '').replaceAll(',k,', ',');
+    await expectChoice(keyless, 'key=z', false);
+  });
+
+  it('may have found nothing after the delete of another cell', async () => {
+    await expectChoice(log('z', `${readBacks(fields, 'q')} 0,delete,k,,q 1,get,k,,p`), 'key=key+z', false);
+  });
+
+  it.each([
+    ['a batch', (round: number) => `b${round >> 2}`],
+    ['a leader', (round: number) => 'pqp'[round >> 2]!],
+    ['an iteration', (round: number) => `i${round}`],
+  ])('is not suspected of %s', async (_, cellOf) => {
+    expect(await verdict(log('z', readBacks(cellOf, 'q')))).toBe(true);
+  });
+});
+
+describe('the result of a delete', () => {
+  it.each([
+    ['result', 'a,put,k,v, b,get,k,v, a,delete,k,,1 b,delete,k,,1'],
+    ['result', 'a,set,k,v,OK b,get,k,v,v a,del,k,,true b,del,j,,false b,del,k,,true'],
+    ['rows', 'a,write,k,v,1 b,read,k,v,1 a,delete,k,,1 b,read,k,,0 b,delete,k,,1'],
+    ['found', 'a,put,k,v, b,get,k,v,true a,delete,k,,true b,delete,k,,true'],
+    ['result', 'a,append,k,v, b,get,k,v, a,delete,j,,0 a,delete,i,,1'],
+    ['z', 'a,put,k,v,- b,get,k,v,- a,del,k,1,- b,del,k,1,-'],
+    ['result', 'a,set,k,v, b,get,k,v, a,del,k,,0 b,get,k,,'],
+    ['result', 'a,put,k,v,true b,get,k,v,v a,delete,k,,false b,get,k,v,v'],
+    ['result', 'a,set,k,v,OK b,get,k,,v a,del,k,,0 b,get,k,,'],
+    ['result', 'a,set,k,v,OK b,get,k,,v a,del,k,,1 b,del,k,,1'],
+    ['z', 'a,append,k,v, b,get,k,v, a,delete,k,,0'],
+  ])('must fit the state of its key: %s in %s', async (column, rows) => {
+    await expectChoice(log(column, rows), 'check history', false);
+  });
+
+  it('is checked in events too', async () => {
+    const events = [
+      ['put', 'v'],
+      ['get', 'v'],
+      ['delete', 0],
+      ['delete', 1],
+    ].flatMap(([f, value], i) => [
+      { type: 'invoke', process: i, f, key: 'kkji'[i], value: f === 'put' ? value : null },
+      { type: 'ok', process: i, f, key: 'kkji'[i], value },
+    ]);
+    await expectChoice(jsonLines(events), 'model=register', false);
+  });
+
+  it('is named in the witness', async () => {
+    const text = log('result', 'a,put,k,v, a,delete,k,,1 b,delete,j,,0 b,delete,k,,1');
+    expect((await check(text, '--model register')).reasons[0]).toContain('found a value to delete');
+  });
+
+  it.each([
+    ['result', 'a,set,k,v,OK b,get,k,,v a,del,k,,1 b,get,k,,'],
+    ['result', 'a,set,k,v,OK b,get,k,,v a,del,k,,true b,del,k,,false'],
+    ['z', 'a,put,k,v,- b,get,k,v,- a,del,k,1,- b,del,k,0,-'],
+  ])('keeps a correct history valid: %s in %s', async (column, rows) => {
+    expect(await verdict(log(column, rows))).toBe(true);
+  });
+
+  it.each([
+    ['result', 'a,put,k,v,true b,get,k,v,v a,delete,k,,true b,delete,k,,true'],
+    ['attempt', 'a,put,k,v,1 b,get,k,v,1 a,delete,k,,1 b,delete,k,,1 b,get,k,,1'],
+  ])('is not what every call has: %s in %s', async (column, rows) => {
+    expect(await verdict(log(column, rows))).toBe(true);
+  });
+});
+
+describe('transactions on a pool of connections', () => {
+  it.each([
+    'a,put,x,1,t0 b,get,x,1,t1 c,get,x,1,t2 a,put,x,2,t1 c,get,x,2,t1 b,put,x,3,t2 a,get,x,3,t2',
+    'a,put,x,1,t0 b,get,x,1,t1 c,get,x,1,t2 a,put,x,2,t1 b,put,x,3,t2 a,get,x,3,t3 c,get,x,3,t4',
+    'a,put,x,1,t0 b,get,x,1,t1 b,get,x,1,t2 b,put,x,2,t1 b,put,x,3,t2 c,get,x,3,t3',
+  ])('are found among few rows: %s', async (rows) => {
+    await expectChoice(log('z', rows), 'transaction=z', false);
+  });
+
+  it('may have any shape if their ids are short-lived', async () => {
+    const pairs = Array.from({ length: 4 }, (_, i) => {
+      const [s, t] = [`s${i}`, `t${i}`];
+      const [x, y] = [`x${i}`, i < 3 ? `y${i}` : `x${i}`];
+      const reads = `c,get,${x},,${s} a,get,${y},,${t}`;
+      return `a,put,p${i},1,${s} b,put,q${i},2,${t} ${reads} b,put,${x},3,${s} c,put,${y},4,${t}`;
+    });
+    await expectChoice(log('z', pairs.join(' ')), 'transaction=z,process=', false);
+  });
+});
+
+describe('the options that read a correct file', () => {
+  const overlapping = ['0,put,1,0,20', '1,put,2,100,350', '0,get,1,150,15', '0,get,2,600,10'].map((row) =>
+    row.replace(/\d+(?=,\d+$)/, (time) => String(1.8e12 + Number(time))),
+  );
+
+  it('are a command if the hint names them', async () => {
+    await expectChoice(csv('client,op,value,ts,z', ...overlapping), 'duration=z', true);
+  });
+
+  it('are a command if another reading has ignored their column', async () => {
+    const rows = overlapping.map((row, i) => `${row},${[739, 563, 174, 184][i]}`);
+    await expectChoice(csv('client,op,value,ts,z,bytes', ...rows), 'duration=z', true);
+  });
+
+  it('may join two columns of the key', async () => {
+    const rows = 'a,put,1,p,1 a,put,2,q,1 a,put,3,p,2 a,put,4,q,2 b,get,1,p,1 b,get,2,q,1 b,get,3,p,2';
+    await expectChoice(log('y,z', rows).replace('key,', ''), 'key=y+z', true);
+  });
+
+  it('may answer two questions', async () => {
+    const run = (id: string) => `a,read,k,0,${id} a,write,k,${id}1,${id} b,read,k,${id}1,${id}`;
+    await expectChoice(log('z', `${run('p')} ${run('q')}`), 'run=z -o anyInit=true', true);
+  });
+});
+
+it.each([
+  ['host', 'b,put,x,1,hb a,get,x,1,ha c,put,y,2,hc a,get,x,1,ha', true],
+  ['host', 'c,put,x,1,hc b,put,x,2,hb c,get,x,2,hc a,get,x,2,ha a,put,x,3,ha c,get,x,3,hc', true],
+  ['size', 'a,put,x,8,1 b,get,x,8,1 a,put,x,9,1 b,get,x,9,1 a,put,x,10,2 b,get,x,9,1', false],
+])('keeps the verdict of a few rows with a %s: %s', async (column, rows, valid) => {
+  expect(await verdict(log(column, rows))).toBe(valid);
+});
+
+describe('a log with columns that have unknown names', () => {
+  it.each(Object.keys(SIMULATIONS))('of %s has its true verdict, or a command for it', async (name) => {
+    const { simulate, rowsMin } = SIMULATIONS[name]!;
+    const file = fc.record({
+      numbers: fc.infiniteStream(fc.noBias(fc.nat())),
+      size: fc.integer({ min: rowsMin, max: 60 }),
+      hasDefect: fc.boolean(),
+      isCsv: fc.boolean(),
+      // The logs of durations have no end, from which the others are computed.
+      columns: fc.subarray(
+        Object.keys(UNRELATED).filter((each) => name !== 'durations' || !/latency|logged|wall/.test(each)),
+        { maxLength: 2 },
+      ),
+    });
+    const isNeverWrong = fc.asyncProperty(file, async ({ numbers, size, hasDefect, isCsv, columns }) => {
+      const draw = (bound: number) => numbers.next().value % bound;
+      const { rows, valid } = simulate(draw, size, hasDefect);
+      const text = (isCsv ? csvText : jsonLines)(withColumns(rows, columns, draw));
+      const { valid: found, alternatives = [] } = await check(text);
+      expect([found, ...alternatives.map((each) => each.valid)], text).toContain(valid);
+    });
+    await fc.assert(isNeverWrong, { seed: 1, numRuns: scaled(12, 300), endOnFailure: true });
   });
 });

@@ -5,13 +5,10 @@
 import type { History } from '../../core/history/history.ts';
 import type { Op } from '../../core/history/op.ts';
 import { saysNoKey, wordOf } from '../../formats/outcome-words.ts';
-import { KEY_FOUND } from '../../formats/vocabulary.ts';
+import { KEY_FOUND, TEST_AND_DELETE } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { hasEvent, mapped } from './client-events.ts';
-
-/** The operation of the models that deletes a key, and returns whether it had a value. */
-export const TEST_AND_DELETE = 'test-and-delete';
 
 const REGISTER_OPTIONS: readonly string[] = ['init', 'anyInit', 'numbersAsText'];
 
@@ -27,13 +24,17 @@ export function needsRegisters({ history, realtime }: LoadedHistory, request: Ch
   if (!realtime || request.checkers?.some((name) => name !== 'linearizable') || !isPlainStore(history))
     return false;
   const model = request.model ?? request.checkerOptions?.model;
-  if (model !== undefined) return model === 'register' || model === 'cas-register';
+  if (model !== undefined) return isRegisterModel(model);
   const isDocument = (value: unknown) =>
     typeof value === 'boolean' || (typeof value === 'object' && value !== null);
   return (
     optionNamesOf(request).some((name) => REGISTER_OPTIONS.includes(name)) ||
     hasEvent(history, ({ type, f, value }) => type === 'invoke' && f === 'put' && isDocument(value))
   );
+}
+
+function isRegisterModel(model: unknown): boolean {
+  return model === 'register' || model === 'cas-register';
 }
 
 export function asRegisters(subject: LoadedHistory): LoadedHistory {
@@ -50,12 +51,12 @@ export function asRegisters(subject: LoadedHistory): LoadedHistory {
 }
 
 /**
- * Makes deletes observe what they report: with `--model cas-register`, as `asRegisters` does, and in any
+ * Makes deletes observe what they report: with a register model, as `asRegisters` does, and in any
  * model if the user has renamed them to `test-and-delete`.
  */
 export function withObservingDeletes(subject: LoadedHistory, request: CheckerRequest): LoadedHistory {
   const { history } = subject;
-  const isOfRegisters = (request.model ?? request.checkerOptions?.model) === 'cas-register';
+  const isOfRegisters = isRegisterModel(request.model ?? request.checkerOptions?.model);
   if (!(isOfRegisters || history.fs.includes(TEST_AND_DELETE)) || !hasReportingDeletes(history))
     return subject;
   const observing = (op: Op): Op => {

@@ -29,6 +29,7 @@ import { doubtsAbout } from './doubts.ts';
 import { withLessEvidence } from './missing-evidence.ts';
 import { ECHO_CHECKERS, mismatchAdvice, shapeMismatch } from './result-shapes.ts';
 import { confirmed } from './stricter-checks.ts';
+import { maySearchOrders } from './stricter-choices.ts';
 
 interface Candidate {
   readonly subject: LoadedHistory;
@@ -60,7 +61,34 @@ export async function checkReadings(
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
   if (agree) return { subject: { ...subject, notes }, found };
-  return { subject, found: disputed({ faults: found.faults }, disagreement(all)) };
+  const open = disagreement(all);
+  const isOffered = open.verdicts.some(({ valid }) => valid === true);
+  const suggested = isOffered ? [] : await validSuggestion(subjects, request, withoutNotes(context));
+  const verdicts = [...suggested, ...open.verdicts];
+  return { subject, found: disputed({ faults: found.faults }, { ...open, verdicts }) };
+}
+
+/** The verdicts that a reading has, each with all the options that select it. */
+function choicesOf({ found, choice }: CheckedReading & Pick<Candidate, 'choice'>): Disagreement['verdicts'] {
+  return (found.alternatives ?? [{ valid: found.valid, choice: '' }]).map((each) => ({
+    valid: each.valid,
+    choice: `${choice} ${each.choice}`.trim(),
+  }));
+}
+
+/** The first of the options in the hints under which the file is valid, if there is one. */
+async function validSuggestion(
+  subjects: readonly LoadedHistory[],
+  request: CheckerRequest,
+  context: Context,
+): Promise<Disagreement['verdicts']> {
+  const [suggested = []] = subjects.map((each) => each.suggested ?? []).sort((a, b) => b.length - a.length);
+  for (const readings of suggested) {
+    const others = readings().flatMap((each) => candidatesOf(each, request));
+    const valid = (await checkable(others, context)).flatMap(choicesOf).find((each) => each.valid === true);
+    if (valid !== undefined) return [valid];
+  }
+  return [];
 }
 
 /** Times that order nothing do not excuse an anomaly that the order of each client's own calls shows. */
@@ -78,13 +106,9 @@ function outcomeOf({ found }: CheckedReading): string {
 /** Lists the verdicts without the leading questions whose answers all give the same ones. */
 function disagreement(all: readonly (CheckedReading & Candidate)[], depth = 0): Disagreement {
   const verdicts = (readings: typeof all, from: number) =>
-    readings.flatMap(({ subject, found, choice }) => {
-      const skipped = (subject.answers ?? []).slice(0, from).map(({ flags }) => flags);
-      const own = choice.slice(skipped.join(' ').length);
-      return (found.alternatives ?? [{ valid: found.valid, choice: '' }]).map((each) => ({
-        valid: each.valid,
-        choice: `${own} ${each.choice}`.trim(),
-      }));
+    readings.flatMap((each) => {
+      const skipped = (each.subject.answers ?? []).slice(0, from).map(({ flags }) => flags);
+      return choicesOf({ ...each, choice: each.choice.slice(skipped.join(' ').length) });
     });
   const answer = ({ subject }: Candidate) => subject.answers?.[depth]?.flags;
   const groups = [...new Set(all.map(answer))].map((flags) => all.filter((each) => answer(each) === flags));
@@ -110,7 +134,7 @@ async function checkable(
     const { isRelaxed } = candidate.subject;
     if (isRelaxed && all.length >= strict.length && all.every(({ found }) => found.valid === true)) break;
     try {
-      all.push({ ...candidate, ...(await checked(candidate, context)) });
+      all.push(await checkedOrSearched(candidate, context));
     } catch (thrown) {
       if (!(thrown instanceof BadInputError) || thrown.code !== 'no-checker') throw thrown;
       // That nothing can be checked under fewer assumptions is no evidence for those assumptions.
@@ -119,6 +143,22 @@ async function checkable(
     }
   }
   return all;
+}
+
+/**
+ * A column that groups a few rows by chance may leave the checkers of transactions nothing to check. Such a
+ * reading does not contradict a valid one if a search finds a serial order.
+ */
+async function checkedOrSearched(
+  candidate: Candidate,
+  context: Context,
+): Promise<CheckedReading & Candidate> {
+  const own = { ...candidate, ...(await checked(candidate, context)) };
+  if (own.found.valid !== 'unknown' || !maySearchOrders(own, candidate.request)) return own;
+  const request = { ...candidate.request, model: 'multi-register' };
+  const other = { ...candidate, request, choice: `${candidate.choice} --model multi-register`.trim() };
+  const searched = await checked(other, context);
+  return searched.found.valid === true ? { ...other, ...searched } : own;
 }
 
 /** A reading that is not valid stays so only if no answer to a deferred question explains the file. */
@@ -131,13 +171,9 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   for (const { question, readings } of own.found.valid === true ? [] : deferred) {
     const candidates = readings().map((subject) => ({ ...candidate, subject, choice: subject.choice ?? '' }));
     const others = await checkable(candidates, withoutNotes(context));
-    const valid = others.find(({ found }) => found.valid === true);
+    const valid = others.flatMap(choicesOf).find((each) => each.valid === true);
     if (valid !== undefined) {
-      const literal = own.found.alternatives ?? [{ valid: own.found.valid, choice: '' }];
-      const verdicts = [
-        { valid: true, choice: valid.choice },
-        ...literal.map((each) => ({ ...each, choice: `${flags} ${each.choice}`.trim() })),
-      ];
+      const verdicts = [valid, ...choicesOf({ ...own, choice: flags })];
       return {
         ...own,
         found: disputed(own.found, { about: 'how the file is read', verdicts, hint: question }),
@@ -149,7 +185,9 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
     if (!invalid.includes(best)) continue;
     const run = best.extent === undefined ? '' : ` for run ${excerpt(best.extent.id)}`;
     const hint = `${question}; the history is invalid with ${best.choice} too, as shown${run}`;
-    own = { ...best, found: { ...best.found, hint } };
+    // The options of this reading stay the same; only its witness comes from the other.
+    const subject = { ...best.subject, answers: candidate.subject.answers };
+    own = { subject, found: { ...best.found, hint }, ...(best.extent && { extent: best.extent }) };
   }
   return own;
 }
@@ -178,9 +216,14 @@ async function checkedRuns(
   const withVerdict = (valid: Verdict) => all.find(({ found }) => found.valid === valid);
   const shown = withVerdict(false) ?? withVerdict('unknown') ?? all[0]!;
   for (const note of shown.subject.notes.concat(shown.found.note ?? [])) context.observer.note(note);
-  // The options that decide one run have not been tried on the others.
-  const { alternatives, ...found } = shown.found;
-  return { ...shown, found };
+  // One invalid run decides the file, but options that make it valid must have been tried on all runs.
+  const { alternatives = [], ...found } = shown.found;
+  const tried = alternatives.filter(
+    ({ valid, choice }) =>
+      valid === false ||
+      all.every((run) => run.found.alternatives?.some((its) => its.choice === choice && its.valid === valid)),
+  );
+  return { ...shown, found: tried.length > 0 ? { ...found, alternatives: tried } : found };
 }
 
 async function checkedHistory(candidate: Candidate, context: Context): Promise<CheckedReading> {

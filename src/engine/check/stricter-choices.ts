@@ -5,11 +5,12 @@
 import type { History } from '../../core/history/history.ts';
 import type { CheckerOptions } from '../../core/verdict/checker.ts';
 import { FORMATS } from '../../formats/read.ts';
-import { NO_REASON } from '../../formats/vocabulary.ts';
+import { NO_REASON, TEST_AND_DELETE } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
+import type { CheckedReading } from './checked-reading.ts';
 import { type CheckerRequest, type Choice, clientFs, optionNamesOf } from './checker-selection.ts';
 import { hasEvent } from './client-events.ts';
-import { distinguishesEqualTexts, hasReportingDeletes, isPlainStore, TEST_AND_DELETE } from './key-value.ts';
+import { distinguishesEqualTexts, hasReportingDeletes, isPlainStore } from './key-value.ts';
 
 interface Rule {
   /** The checker that the operations have suggested. */
@@ -146,7 +147,7 @@ const RULES: readonly Rule[] = [
     checker: 'linearizable',
     option: ['model', 'multi-register'],
     promise: 'the transactions are strictly serializable',
-    isPlausible: ({ history, realtime }) => realtime && history.length <= SEARCHED_EVENTS_MAX,
+    isPlausible: isSearchable,
   },
   {
     after: 'causal',
@@ -183,6 +184,19 @@ export function stricterChoices(
     const isSameLevel = checker === 'linearizable' && choiceNamed('rw-register') !== undefined;
     return [{ request: { checkers: [checker], checkerOptions, functions }, choice, promise, isSameLevel }];
   });
+}
+
+/** Whether the model `multi-register` can prove the transactions valid at the default level. */
+export function maySearchOrders({ subject, found }: CheckedReading, request: CheckerRequest): boolean {
+  return (
+    ['rw-register', 'long-fork'].includes(found.results[0]?.checker ?? '') &&
+    (request.checkers ?? request.consistencyModels ?? request.checkerOptions) === undefined &&
+    isSearchable(subject)
+  );
+}
+
+function isSearchable({ history, realtime }: LoadedHistory): boolean {
+  return realtime && history.length <= SEARCHED_EVENTS_MAX;
 }
 
 /** A broadcast, and a test that waits before its final reads, expect only eventual consistency. */

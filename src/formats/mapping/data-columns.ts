@@ -1,5 +1,5 @@
 /**
- * Finds the arguments, results and keys that no name has identified. The evidence is which functions have a
+ * Finds the arguments and results that no name has identified. The evidence is which functions have a
  * value in a column, and whether reads return there what writes have stored.
  */
 import type { OpFields } from '../../store/op-parser.ts';
@@ -9,14 +9,6 @@ import { isRead } from '../vocabulary.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { asFlags, ignoring, type Question, whichColumn } from './question.ts';
-import { byStart, groupedBy, rowsOf } from './rows.ts';
-
-const SCOPE = /^(table|bucket|namespace|collection|database|db|keyspace|tenant)(_?(id|name))?$/i;
-const OBJECT =
-  /^((account|object|item|doc|document|row|var|variable|resource)(_?(id|name))?|id|path|ur[li])$/i;
-
-/** This many reads that fit a column are no accident. */
-const READS_MIN = 12;
 
 const STORES: readonly unknown[] = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
@@ -50,6 +42,15 @@ export function resultIn({ mapping }: Draft, response: OpFields): unknown {
 /** A comparable form of a value, in which a number equals its text. */
 export function valueId(value: unknown): string {
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
+
+/** Whether the column has the length of each written value, give or take a header. That fits any pattern. */
+export function holdsSizes({ mapping, calls }: Draft, column: Column): boolean {
+  const writes = calls.filter(stores);
+  const overheads = writes.map(
+    ({ request }) => Number(column.in(request)) - valueId(mapping.get('value', request)).length,
+  );
+  return writes.length > 2 && overheads.every((each) => each === overheads[0]);
 }
 
 export function bindCasArguments(draft: Draft): Question | undefined {
@@ -265,114 +266,4 @@ export function possiblePlaceholder(draft: Draft): unknown {
     if (!written.has(result) && (isWord || (result === -1 && !isRead(kind)))) unwritten.add(result);
   }
   return unwritten.size === 1 ? [...unwritten][0] : undefined;
-}
-
-/** Ignoring the key, or its scope, would check several objects as one. */
-export function askAboutKey(draft: Draft): Question | undefined {
-  const { mapping } = draft;
-  if (mapping.isGiven('key') || mapping.argumentForm === 'key-first') return undefined;
-  const invoked = draft.calls.filter(
-    ({ request }) => mapping.shape !== 'events' || draft.isInvocation(request),
-  );
-  const calls = invoked.filter(({ request }) => !Array.isArray(mapping.get('value', request)));
-  const [reads, writes] = [calls.filter(observes), calls.filter(stores)];
-  const writers = new Map<string, SampledCall[]>();
-  for (const write of writes) {
-    const id = valueId(mapping.get('value', write.request));
-    if (!writers.has(id)) writers.set(id, []);
-    writers.get(id)!.push(write);
-  }
-  const candidates = draft.spare().filter((column) => {
-    const cell = ({ request }: SampledCall) => column.in(request);
-    const written = new Set(writes.map(cell));
-    const isKey = (value: unknown) => typeof value === 'number' || typeof value === 'string';
-    if (!invoked.map(cell).every(isKey) || new Set(calls.map(cell)).size < 2) return false;
-    // An id of operations is never the same for a read and a write.
-    if (!reads.some((read) => written.has(cell(read)))) return false;
-    if (SCOPE.test(column.name)) return true;
-    if (mapping.has('key')) return false;
-    const agreements = reads.flatMap((read) => {
-      const sources =
-        read.response &&
-        draft.profile.head.has(read.response) &&
-        writers.get(valueId(resultIn(draft, read.response)));
-      return sources ? [sources.some((write) => cell(write) === cell(read))] : [];
-    });
-    // Where values repeat, every column agrees, unless the latest write is compared.
-    const isSpecific = writers.size > writes.length / 2 || predictedReads(draft, calls, column) > 0;
-    return OBJECT.test(column.name) || (agreements.length > 0 && !agreements.includes(false) && isSpecific);
-  });
-  if (candidates.length === 0) return undefined;
-  const scope = mapping.has('key') ? `+${mapping.path('key')}` : '';
-  return {
-    message: `${quotedNames(candidates.map(({ path }) => path))} may name the object of an operation`,
-    answers: [
-      ignoring(candidates),
-      ...candidates.map(({ path }) => ({ options: { fields: { key: path + scope } } })),
-    ],
-  };
-}
-
-/**
- * A put of 1 to the field `a` of a key, a put of 2 to its field `b`, and a get of 1 from `a` look like a
- * stale read, unless the field is part of the key. Splitting a key can only hide anomalies, so the question
- * waits until one is found.
- */
-export function askAboutSubkeys(draft: Draft): undefined {
-  const { mapping } = draft;
-  if (!mapping.has('key') || mapping.isGiven('key')) return;
-  const calls = byStart(rowsOf(draft, draft.consecutiveCalls));
-  const writes = calls.filter(stores);
-  const keyOf = ({ request }: SampledCall) => valueId(mapping.get('key', request));
-  const writers = groupedBy(writes, (each) => valueId([keyOf(each), mapping.get('value', each.request)]));
-  const sourcesOf = (read: SampledCall) =>
-    writers.get(valueId([keyOf(read), resultIn(draft, read.response ?? {})]));
-  const reads = calls.filter((call) => observes(call) && sourcesOf(call));
-  const candidates = draft.spare().filter((column) => {
-    const cell = ({ request }: SampledCall) => column.in(request);
-    const hasCells = calls.every((call) => ['number', 'string'].includes(typeof cell(call)));
-    const fitting = hasCells
-      ? reads.filter((read) => sourcesOf(read)!.some((each) => cell(each) === cell(read)))
-      : [];
-    // Where values repeat, the sample may lack the write that some read saw.
-    if (fitting.length < reads.length * 0.9 || new Set(fitting.map(cell)).size < 2) return false;
-    // A revision fits every read too, and is new for each write of a key.
-    const isRewritten = groupedBy(writes, (each) => valueId([keyOf(each), cell(each)])).size < writes.length;
-    const mayBeRevision =
-      !isRewritten && (typeof cell(reads[0]!) === 'number' || new Set(writes.map(cell)).size > READS_MIN);
-    // So does the size of a value.
-    const lengths = groupedBy(writes, ({ request }) => valueId(mapping.get('value', request)).length);
-    const mayBeSize = [...lengths.values()].every((group) => new Set(group.map(cell)).size === 1);
-    if (mayBeSize && typeof cell(reads[0]!) === 'number') return false;
-    // A client that reads only its own writes may well have missed those of the others.
-    const mayBeClient =
-      !mapping.has('process') && mapping.paths('time', 'start').length > 0 && reads.length < READS_MIN;
-    return !mayBeRevision && !mayBeClient && predictedReads(draft, calls, column) > reads.length / 10;
-  });
-  if (candidates.length === 0) return;
-  mapping.deferredQuestions.push({
-    message: `${quotedNames(candidates.map(({ path }) => path))} may be a part of the key`,
-    line: draft.line(),
-    answers: [
-      ...candidates.map(({ path }) => ({ options: { fields: { key: `${mapping.path('key')}+${path}` } } })),
-      ignoring(candidates),
-    ],
-  });
-}
-
-/** How many more reads return the latest write to their key if only writes with their cell count. */
-function predictedReads(draft: Draft, calls: readonly SampledCall[], column: Column): number {
-  const latest = new Map<string, unknown>();
-  let advantage = 0;
-  for (const call of calls) {
-    const key = draft.mapping.get('key', call.request);
-    const [whole, part] = [valueId([key]), valueId([key, column.in(call.request)])];
-    if (stores(call))
-      for (const id of [whole, part]) latest.set(id, draft.mapping.get('value', call.request));
-    else if (observes(call) && call.response !== undefined) {
-      const result = resultIn(draft, call.response) ?? undefined;
-      advantage += Number(result === latest.get(part)) - Number(result === latest.get(whole));
-    }
-  }
-  return advantage;
 }

@@ -7,8 +7,6 @@ import { roleOfName } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';
 import { isWallTime } from '../times.ts';
 import {
-  askAboutKey,
-  askAboutSubkeys,
   bindArgument,
   bindCasArguments,
   bindReplies,
@@ -28,6 +26,7 @@ import {
 import { askAboutExpiry, askAboutPreviousValues, askAboutRevisions } from './extra-columns.ts';
 import { askAboutRuns, askAboutTransactions } from './group-columns.ts';
 import { bindDuration, bindInterval, durationCandidates, orderList } from './interval-columns.ts';
+import { askAboutKey, askAboutSubkeys } from './key-columns.ts';
 import { JEPSEN_FIELDS, type Mapping } from './mapping.ts';
 import {
   bindAccesses,

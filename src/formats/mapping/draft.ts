@@ -22,6 +22,9 @@ export const JEPSEN_EXTRAS: readonly string[] = [
   'poll-ms',
 ];
 
+/** The column of such a field may also hold another one, such as the results of reads. */
+const SHARING_FIELDS: readonly string[] = ['outcome', 'unacknowledged', 'removed'];
+
 /** A sampled operation. A call has one record as its request and its response. */
 export interface SampledCall {
   readonly f: unknown;
@@ -82,9 +85,7 @@ export class Draft {
   unbound(): Column[] {
     const { columns, envelopes } = this.mapping;
     const bound = new Set(
-      Object.entries(columns).flatMap(([field, own]) =>
-        field === 'outcome' || field === 'unacknowledged' ? [] : own,
-      ),
+      Object.entries(columns).flatMap(([field, own]) => (SHARING_FIELDS.includes(field) ? [] : own)),
     );
     for (const { isElement, parent } of bound) if (isElement) bound.add(parent!);
     const isOpen = (column: Column | undefined): boolean =>
@@ -104,6 +105,7 @@ export class Draft {
           roleOfName(column.name) === 'error' ||
           this.share(column, isRecord) < 1) &&
         !columns.unacknowledged.includes(column) &&
+        !columns.removed.includes(column) &&
         !outcomeColumns.some((each) => each.column === column && each.role !== undefined),
     );
   }

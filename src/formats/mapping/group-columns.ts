@@ -5,7 +5,8 @@ import { wordOf } from '../outcome-words.ts';
 import { shareState } from '../runs.ts';
 import { isWallTime } from '../times.ts';
 import { boundaryOf, endsTransaction } from '../transactions.ts';
-import { observes, resultIn, stores, valueId } from './data-columns.ts';
+import { areShortLived } from './chance.ts';
+import { holdsSizes, observes, resultIn, stores, valueId } from './data-columns.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
@@ -15,8 +16,6 @@ import { areSequential, byClient, byStart, groupedBy, type Row, rowsOf } from '.
 const STATEMENTS_MAX = 32;
 /** The same, where each group may be all the calls of one client. */
 const CLIENT_STATEMENTS_MEAN_MAX = 4;
-/** Fewer groups that span clients must each read before they write, and must not repeat a call. */
-const POOLED_GROUPS_MIN = 12;
 /** Where statements are numbered or pooled, this share of the reads is in transactions with others. */
 const GROUPED_READS_SHARE_MIN = 0.75;
 const SHARED_IDS_SHARE_MIN = 0.4;
@@ -66,17 +65,18 @@ export function askAboutTransactions(draft: Draft): Question | undefined {
     Object.values(record).some((each) => boundaryOf(each) === 'commit'),
   );
   const endsOnce = (group: readonly Row[]) => !group.slice(0, -1).some(({ kind }) => endsTransaction(kind));
-  const candidates = draft.spare().filter((column) => {
+  const ids = draft.spare().filter((column) => !holdsSizes(draft, column));
+  const candidates = ids.filter((column) => {
     const groups = statementGroups(draft, rows, column);
     if (groups === undefined || groups.every(({ length }) => length === 1)) return false;
     if (hasBoundaries) return groups.every(endsOnce);
     return interleave(groups) && (saysCommitted || resembleTransactions(draft, groups));
   });
-  const pooled = (candidates.length > 0 ? [] : draft.spare()).filter((column) => {
-    const groups = pooledGroups(rows, column);
-    if (groups === undefined || !groups.every(endsOnce) || !areDense(byStart(groups.flat()), groups))
-      return false;
-    return hasBoundaries || (interleave(groups) && resembleTransactions(draft, groups));
+  const pooled = (hasBoundaries && candidates.length > 0 ? [] : ids).filter((column) => {
+    const groups = candidates.includes(column) ? undefined : pooledGroups(rows, column);
+    if (groups === undefined || !groups.every(endsOnce)) return false;
+    if (hasBoundaries) return areDense(byStart(groups.flat()), groups);
+    return interleave(groups) && resembleTransactions(draft, groups);
   });
   if (pooled.length > 0)
     return {
@@ -224,31 +224,60 @@ function interleave(groups: readonly Row[][]): boolean {
 }
 
 function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
-  const { mapping } = draft;
   const rows = groups.flat();
   // A long transaction may load the data for the short ones.
   const short = groups.filter(({ length }) => length > 1 && length <= STATEMENTS_MAX);
   if (short.length < 2 && (short[0]?.length ?? 0) * 2 < rows.length) return false;
   // The ids may be those of clients, unless new ones replace the old ones.
   const firstEnd = groups.reduce((min, group) => Math.min(min, group.at(-1)!.end), Number.POSITIVE_INFINITY);
+  const spanClients = groups.some((group) => byClient(group).length > 1);
   const mayBeClients =
-    byClient(rows).length === groups.length || groups.every(([first]) => first!.start <= firstEnd);
-  const keyOf = ({ request }: Row) => valueId(mapping.get('key', request));
+    (!spanClients && byClient(rows).length === groups.length) ||
+    groups.every(([first]) => first!.start <= firstEnd);
+  const keyOf = ({ request }: Row) => valueId(draft.mapping.get('key', request));
   const readsOthers = (group: readonly Row[]) =>
     group.some((row) => observes(row) && observes(group.find((each) => keyOf(each) === keyOf(row))!));
-  if (mayBeClients && (rows.length > groups.length * CLIENT_STATEMENTS_MEAN_MAX || !short.some(readsOthers)))
-    return false;
-  // The calls of different clients share a server or a size by chance, so such groups need more evidence.
-  const isPooled = groups.some((group) => byClient(group).length > 1);
-  const isFew = isPooled && short.length < POOLED_GROUPS_MIN;
-  const repeats = (group: readonly Row[]) =>
-    groupedBy(group, (row) => valueId([row.kind, keyOf(row)])).size < group.length;
-  const readsLate = (group: readonly Row[]) =>
-    group.some((row, i) => observes(row) && group.slice(0, i).some(stores));
+  const groupOf = new Map(groups.flatMap((group, i) => group.map((row) => [row, i] as const)));
+  const sorted = byStart(rows);
+  // In a pool, a transaction has several connections, or a connection has several open transactions.
+  const isPooled =
+    spanClients ||
+    (draft.mapping.has('process') &&
+      byClient(sorted).some((own) => !blocksOf(own, (row) => groupOf.get(row))));
+  if (mayBeClients && rows.length > groups.length * CLIENT_STATEMENTS_MEAN_MAX) return false;
+  if ((mayBeClients || isPooled) && !short.some(readsOthers)) return false;
+  const earlyMax = mayBeClients ? 0 : Math.min(EARLY_READS_MAX, (groups.length - 1) / 2);
+  if (earlyReads(draft, groups) > earlyMax) return false;
+  if (!mayBeClients && !isPooled) return true;
+  // A host or a server groups calls like this too, but does not give way to new ones.
+  if (areShortLived(sorted.map((row) => groupOf.get(row)!))) return true;
+  if (!short.every((group) => isPlainTransaction(draft, group))) return false;
+  if (!isPooled) return true;
+  const updating = short.filter((group) => group.some(observes) && group.some(stores));
   const hasReads =
     short.flat().filter(observes).length >= rows.filter(observes).length * GROUPED_READS_SHARE_MIN;
-  if (isPooled && (short.length < 2 || !hasReads || !short.some(readsOthers))) return false;
-  if (isFew && (short.some(repeats) || short.some(readsLate) || !short.flat().some(stores))) return false;
+  const mayConflict = updating.length > 1 || (short.length > 1 && hasReads && short.flat().some(stores));
+  return mayConflict && areDense(sorted, groups);
+}
+
+/**
+ * What a group must be like if there are too few to show that their ids are short-lived: it starts with its
+ * reads, writes each key once, and then reads its own writes.
+ */
+function isPlainTransaction(draft: Draft, group: readonly Row[]): boolean {
+  const written = new Map<string, unknown>();
+  for (const row of group) {
+    const key = valueId(draft.mapping.get('key', row.request));
+    if (written.has(key) && (stores(row) || resultIn(draft, row.response ?? {}) !== written.get(key)))
+      return false;
+    if (stores(row)) written.set(key, draft.mapping.get('value', row.request));
+  }
+  return observes(group[0]!) || !group.some(observes);
+}
+
+/** The number of reads that return a write of another group before that group has started its last call. */
+function earlyReads(draft: Draft, groups: readonly Row[][]): number {
+  const { mapping } = draft;
   const versionOf = ({ request }: Row, value: unknown) => valueId([mapping.get('key', request), value]);
   const writes = groups.flatMap((group) => group.filter(stores).map((row) => ({ row, group })));
   const writers = groupedBy(writes, ({ row }) => versionOf(row, mapping.get('value', row.request)));
@@ -260,10 +289,7 @@ function resembleTransactions(draft: Draft, groups: readonly Row[][]): boolean {
       started.every(({ group }) => read.end < group.at(-1)!.start && !group.includes(read))
     );
   };
-  return (
-    rows.filter((row) => observes(row) && isEarly(row)).length <=
-    (mayBeClients || isFew ? 0 : EARLY_READS_MAX)
-  );
+  return groups.flat().filter((row) => observes(row) && isEarly(row)).length;
 }
 
 /**

@@ -220,11 +220,10 @@ function statedUnit(draft: Draft, column: Column): TimeUnit | undefined {
 }
 
 /** The spare columns whose values could be durations. */
-export function durationCandidates(draft: Draft): Column[] {
+export function durationCandidates(draft: Draft, columns: readonly Column[] = draft.spare()): Column[] {
   const isDuration = (value: unknown) =>
     typeof value !== 'boolean' && lengthOf(value) >= 0 && lengthOf(value) < 1e12;
-  return draft
-    .spare()
+  return columns
     .filter(
       (column) =>
         draft.share(column, isDuration) === 1 && draft.values(column).length >= draft.records.length / 2,
@@ -428,14 +427,23 @@ export function orderList(draft: Draft): Question | undefined {
   // Ids and sizes have no fractions.
   const rank = (column: Column) =>
     spread(column) + Number(!draft.values(column).map(lengthOf).every(Number.isInteger));
-  const [duration] = (mapping.has('time') || clock ? durationCandidates(draft) : [])
+  // The answer to another question may have ignored the duration.
+  const unused = [
+    ...draft.spare(),
+    ...columns.filter(({ path }) => mapping.options.ignoreFields?.includes(path)),
+  ];
+  const durations = (mapping.has('time') || clock ? durationCandidates(draft, unused) : [])
     .filter((column) => column !== clock && spread(column) >= 0)
     .sort((a, b) => rank(b) - rank(a) || columns.indexOf(a) - columns.indexOf(b));
+  const [duration] = durations;
+  const suggestions = durations.map(({ path }) => ({
+    options: { fields: { ...(clock && { time: clock.path }), duration: path } },
+  }));
   const advice =
     duration === undefined
       ? 'if two columns hold those times, pass --fields start=NAME,end=NAME'
       : `if a column such as ${quotedNames([duration.path])} holds how long a call took, ` +
-        `pass ${asFlags({ fields: { ...(clock && { time: clock.path }), duration: duration.path } })}`;
+        `pass ${asFlags(suggestions[0]!.options)}`;
   return {
     message:
       `the records do not say when each call started and ended; ${advice}; ` +
@@ -445,5 +453,6 @@ export function orderList(draft: Draft): Question | undefined {
       { options: { sequential: 'yes' } },
       { options: { sequential: 'no' }, isLiteral: true, isRelaxed: true },
     ],
+    suggestions,
   };
 }

@@ -6,7 +6,7 @@ import { FIELDS, type Field, quotedNames } from '../field-names.ts';
 import { type OutcomeName, outcomeMappingOf, type Role, wordOf } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';
 import type { TimeUnit } from '../times.ts';
-import { type EventType, functionOf, typeNamed, usualFunction } from '../vocabulary.ts';
+import { type EventType, functionOf, TEST_AND_DELETE, typeNamed, usualFunction } from '../vocabulary.ts';
 import { type Column, isBlank } from './profile.ts';
 import { asFlags, type Question } from './question.ts';
 
@@ -147,7 +147,7 @@ export class Mapping {
   /** The function that checkers know, and that this name stands for; otherwise the name itself. */
   kindOf(f: unknown): unknown {
     const renamed = this.#functions.get(f) ?? f;
-    return usualFunction(renamed) ?? renamed;
+    return renamed === TEST_AND_DELETE ? 'delete' : (usualFunction(renamed) ?? renamed);
   }
 
   /** Whether the records are events whose fields have Jepsen's names. */

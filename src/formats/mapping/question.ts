@@ -28,6 +28,11 @@ export interface Question {
   /** By default, the line of the first operation. */
   readonly line?: number;
   readonly answers: readonly Answer[];
+  /**
+   * Further options that the message advises. The answers bound the verdict under these, so they are tried
+   * only to find a command for a valid verdict.
+   */
+  readonly suggestions?: readonly Answer[];
   /** A rejection under one answer does not speak for the others, so it rejects the file. */
   readonly needsAllAnswers?: boolean;
   /** The true reading may be none of the answers, so the file is valid only if the user chooses one. */

@@ -1,6 +1,6 @@
 /** Finds, by its values alone, a column that marks the updates that the system did not acknowledge. */
 import { quotedNames } from '../field-names.ts';
-import { observes, resultIn, valueId } from './data-columns.ts';
+import { holdsSizes, observes, resultIn, valueId } from './data-columns.ts';
 import type { Draft } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { byClient, byStart, groupedBy, type Row, rowsOf } from './rows.ts';
@@ -56,6 +56,7 @@ export function refusalMarks(
   const seen = seenUpdates(draft, rows);
   const clients = draft.mapping.has('process') ? byClient(rows) : [];
   return columns
+    .filter((column) => !holdsSizes(draft, column))
     .map((column) => {
       const codeIn = ({ response }: Row) => codeOf(column.in(response!));
       const codes = refusalCodes(draft, rows, seen, codeIn, clients);
