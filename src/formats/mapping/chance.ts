@@ -32,7 +32,7 @@ export function isBeyondChance(cells: readonly number[], fitsAsWell: (order: num
   return equalFits <= EQUAL_FITS_MAX;
 }
 
-/** Whether equal cells are close together, as the ids of transactions are, and the names of servers are not. */
+/** Whether equal cells are close together, as the ids of transactions are, unlike the names of servers. */
 export function areShortLived(cells: readonly number[]): boolean {
   const actual = spread(cells);
   return isBeyondChance(cells, (order) => spread(order) <= actual);

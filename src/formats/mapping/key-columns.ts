@@ -1,4 +1,4 @@
-/** Finds the key, and the further parts of a key, by the cells that reads share with the writes they return. */
+/** Finds the key and its further parts, by the cells that reads share with the writes that they return. */
 import { quotedNames } from '../field-names.ts';
 import { arePeriods, cellCodes, isBeyondChance } from './chance.ts';
 import { observes, resultIn, stores, valueId } from './data-columns.ts';
