@@ -223,7 +223,12 @@ export function isOnlyUntested({ causes = [] }: Pick<SeedResult, 'causes'>): boo
  * or a checker could not decide it.
  */
 export function isVoidBurst({ valid, scenario, causes = [] }: Omit<SeedResult, 'anomalies'>): boolean {
+  // Replicas that lag behind the set-up fail the load, and then the retries of its final reads.
+  const hasMostlyErrors = causes.some(({ subject }) => subject === 'client-errors');
   const isOfLoad = (cause: Reason): boolean =>
-    isFinding(cause) || cause.code === 'nothing-succeeded' || cause.code === 'diagnostic';
+    isFinding(cause) ||
+    cause.code === 'nothing-succeeded' ||
+    cause.code === 'diagnostic' ||
+    (cause.code === 'not-recovered' && hasMostlyErrors);
   return valid === 'unknown' && isBurst(scenario) && causes.length > 0 && causes.every(isOfLoad);
 }
