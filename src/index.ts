@@ -71,6 +71,7 @@ export { quoted } from './core/escaping/shell-word.ts';
 export { visibleText } from './core/escaping/visible-text.ts';
 export { knownToXml } from './core/escaping/xml-text.ts';
 export type { Eventual } from './core/eventual.ts';
+export { failoverText } from './core/failover/summary.ts';
 export {
   CLIENTS_TARGET,
   CONNECTION_AIM,
@@ -355,7 +356,7 @@ export {
 } from './core/verdict/verdict.ts';
 export { ADD_TEST_COMMAND } from './core/warnings/checker-rows.ts';
 export { isLivenessOnly, type Warning, warning, withWarnings } from './core/warnings/warning.ts';
-export { clipped, clippedToFit, counted, listed } from './core/wording.ts';
+export { clipped, clippedToFit, counted, duration, listed } from './core/wording.ts';
 export {
   defineWorkload,
   KEY_DISTRIBUTIONS,

@@ -3,6 +3,7 @@
  * what clients saw. Its size is bounded, however long the run.
  */
 import {
+  failoverText,
   inReadingOrder,
   type ReportInput,
   type ReportPlugin,
@@ -24,7 +25,7 @@ import { bandsOf, coloursOf, endOf } from './views/bands.ts';
 import { causeOf } from './views/cause.ts';
 import { checksOf } from './views/checks.ts';
 import { provenanceFacts, scenarioFacts, sourceFacts } from './views/facts.ts';
-import { faultTableOf } from './views/fault-table.ts';
+import { failoverTableOf, faultTableOf } from './views/fault-table.ts';
 import { heroOf } from './views/hero.ts';
 import { lamportView } from './views/lamport.ts';
 import { latenciesOf } from './views/latency.ts';
@@ -71,7 +72,8 @@ async function render(input: ReportInput): Promise<string> {
   const witnesses = ranked(result, checks);
   const witness = witnesses[0] ?? null;
   const rates = ratesOf(history, endMs);
-  const nodeSpans = [...downsample(spansOfRun({ ...result, history, logs }, endMs), NODE_SPANS_MAX)];
+  const run = { ...result, history, logs, leaderships: result.evidence?.leaderships };
+  const nodeSpans = [...downsample(spansOfRun(run, endMs), NODE_SPANS_MAX)];
   const lead = leadOf(input, { witness, nodeSpans }, explain);
   const timeline = timelineOf({ result, history, logs, nodeSpans, bands, rates, witnesses, endMs });
   const view = {
@@ -89,6 +91,7 @@ async function render(input: ReportInput): Promise<string> {
     cause: input.cause === undefined ? null : causeOf(input.cause),
     messages: input.messages === undefined ? null : lamportView(input.messages),
     faults: faultTableOf(result, history),
+    failovers: failoverTableOf(result),
     checks,
     assertions: assertionsOf(result),
     factsTitle: input.source === undefined ? 'Scenario' : 'History',
@@ -117,11 +120,11 @@ function ranked({ valid }: RunResult, checks: ReturnType<typeof checksOf>): Witn
 }
 
 /** What the headings of collapsed sections say about their content. */
-function hintsOf({ faults, results }: RunResult) {
+function hintsOf({ faults, results, failoverSummary }: RunResult) {
   const invalid = results.filter(({ valid }) => valid === false).length;
   const assertions = results.flatMap((check) => check.assertions ?? []);
   return {
-    faults: `${countText(faults.length)} injected`,
+    faults: `${countText(faults.length)} injected${failoverSummary ? `; ${failoverText(failoverSummary)}` : ''}`,
     checks: `${invalid} of ${results.length} invalid`,
     assertions: `${assertions.filter(({ status }) => status === 'failed').length} of ${assertions.length} failed`,
   };

@@ -57,8 +57,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly schedule?: FaultSchedule;
   /** Events at which further faults are injected; see `trigger.ts`. */
   readonly triggers?: readonly string[];
-  /** Set if the faults follow the system's progress, and not the clock. If `adaptive`, so does the load. */
-  readonly pace?: 'adaptive' | 'brief';
+  /** Set if the faults follow the system's progress, and not the clock. Unless `brief`, so does the load. */
+  readonly pace?: 'adaptive' | 'brief' | 'failover';
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
   /** Set if the run is simulated although the target's default deployment is a real one. */
@@ -149,6 +149,11 @@ export function nodeIds(count: number): NodeId[] {
 /** Length of the load in milliseconds of run time, excluding final reads. */
 export function loadMsOf({ timeLimitS, recoveryS, nemeses }: Scenario): number {
   return (timeLimitS + (nemeses.length === 0 ? 0 : recoveryS)) * 1000;
+}
+
+/** Whether the load mostly ends long before its time limit: after its last operation, or after a failover. */
+export function endsBeforeTimeLimit({ opLimit, pace }: Scenario): boolean {
+  return opLimit !== undefined || pace === 'failover';
 }
 
 /** For a run whose verdict no longer run will confirm. */

@@ -221,7 +221,7 @@ class Investigation {
   }
 
   #store(cause: Cause): Promise<string> {
-    const { history, lines: logs, faults, results, outages = [] } = this.#replay;
+    const { history, lines: logs, faults, results, leaderships, outages = [] } = this.#replay;
     this.#session.tracker.phase('rendering the report');
     return storeCause(this.#request.stored, cause, this.#context, {
       history,
@@ -229,6 +229,7 @@ class Investigation {
       faults,
       results,
       outages,
+      leaderships,
     });
   }
 }

@@ -223,7 +223,7 @@ async function storeCalls(
     const { witnessCalls, witnessCallsInWorker } = await import('./explain/traffic-cause.ts');
     const { scenario, history, logs, result } = readRun(writer.dir);
     const { target, workload, nodes } = await assemble(scenario, context.catalog);
-    const checked = { ...result!, history, logs, nodes };
+    const checked = { ...result!, history, logs, nodes, leaderships: result!.evidence?.leaderships };
     const mask = maskOf(target.plugin, workload.name);
     const witnesses = context.series?.overlaps
       ? await witnessCallsInWorker(checked, traffic, mask, context.launcher)

@@ -39,6 +39,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     counts: outcome.counts,
     faults: outcome.faults,
     ...(outcome.outages && { outages: outcome.outages }),
+    ...(outcome.failovers && { failovers: outcome.failovers }),
     results: outcome.results,
     durationMs: outcome.durationMs,
     wallMs: Math.round(run.wallMs),

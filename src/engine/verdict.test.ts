@@ -139,3 +139,30 @@ it('a burst that the system does not serve does not count, unless it fails to re
   expect(soakOf([burstWith('no-replay'), seed(['kill'])])).toBe('unknown');
   expect(soakOf([burstWith('inconclusive')])).toBe('unknown');
 });
+
+it('a campaign must fail over in some seed if faults have hit a declared leader', () => {
+  const untested = (isDeclared) => ({
+    ...seed(['kill']),
+    untestedFailover: { isDeclared, faultMs: 2000, command: 'faultline test' },
+  });
+  const verdict = (results, campaign = results) => verdictOf({ results, planned: null, campaign }).valid;
+  const failedOver = { ...seed(['kill']), failoverSummary: { count: 1 } };
+  expect(verdict([untested(true), seed(['clock'])])).toBe('unknown');
+  expect(verdict([untested(true), failedOver])).toBe(true);
+  expect(verdict([untested(true)], [failedOver])).toBe(true);
+  expect(verdict([untested(false)])).toBe(true);
+  expect(verdictOf({ results: [untested(true)], planned: 1 }).valid).toBe(true);
+});
+
+it('a burst of mostly errors does not count, even if its final reads failed too', () => {
+  const burst = (...causes) => ({
+    ...seed([]),
+    valid: 'unknown',
+    scenario: { ...BURST, nemeses: [] },
+    causes,
+  });
+  const verdict = (first) => verdictOf({ results: [first, seed(['kill'])], planned: 2, campaign: [] }).valid;
+  const notRecovered = { code: 'not-recovered' };
+  expect(verdict(burst({ code: 'inconclusive', subject: 'client-errors' }, notRecovered))).toBe(true);
+  expect(verdict(burst(notRecovered))).toBe('unknown');
+});

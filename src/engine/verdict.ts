@@ -13,9 +13,11 @@
  * system did not serve, if another seed is valid.
  *
  * An assertion that must hold at least once, such as `sometimes`, must do so in some seed of the whole soak
- * or suite. A single run is not held to that.
+ * or suite. A single run is not held to that. Nor must it fail over, as a campaign must in some seed if the
+ * target declares its leader, and faults have hit that node.
  */
 import { assertionOutcome, mergeAssertions } from '../core/assertion.ts';
+import { mergedFailoverNotes, untestedFailoverText } from '../core/failover/summary.ts';
 import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/verdict/reason.ts';
 import { plural } from '../text/format.ts';
 import {
@@ -85,6 +87,7 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
     ...coded('idle-trigger', untriggered),
     ...coded('missing-seeds', incompleteness(set)),
     ...coded('unmet-assertion', unmetAssertions(set)),
+    ...coded('untested-failover', untestedFailover(set)),
   ].filter(({ code }) => !isPartial || code === 'missing-seeds');
   const unknown = counted.filter(({ valid }) => valid === 'unknown').map((seed) => causesOf(seed)[0]!);
   const verdict = reasoned([...coded('seed-error', errors), ...unknown, ...gaps]);
@@ -141,6 +144,14 @@ function unmetAssertions({ results, campaign }: SeedSet): string[] {
     .filter(({ status }) => status === 'unmet')
     .filter(({ kind, message }) => own.some((each) => each.kind === kind && each.message === message))
     .map((each) => `no seed met the assertion ${each.kind} "${each.message}": ${assertionOutcome(each)}`);
+}
+
+/** In a suite, the test case of one nemesis may rely on another case of the same target. */
+function untestedFailover({ results, campaign }: SeedSet): string[] {
+  const { untestedFailover: untested } = mergedFailoverNotes(results);
+  if (campaign === undefined || !untested?.isDeclared) return [];
+  const peers = campaign.filter(({ scenario }) => scenario.target === results[0]!.scenario.target);
+  return peers.some(({ failoverSummary }) => failoverSummary) ? [] : [untestedFailoverText(untested)];
 }
 
 function neverTriggered(results: readonly CheckedSeed[]): string[] {

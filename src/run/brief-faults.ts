@@ -31,12 +31,15 @@ const CRASH_POINT_DURATION = 3;
 const CRASH_POINT_OUTAGE_NS_MAX = 2e9;
 
 /** Yields nothing before the time that `timeNs` returns, which may change with each event. */
-function at(timeNs: () => number, next: (random: Random) => GeneratorLike): Generator {
+export function at(
+  timeNs: (context: Context) => number,
+  next: (context: Context) => GeneratorLike,
+): Generator {
   const generator: Generator = {
     op(context) {
-      const atNs = timeNs();
+      const atNs = timeNs(context);
       if (context.freeCount === 0 || atNs === Infinity) return 'pending';
-      return atNs > context.timeNs ? atNs : nextOp(next(context.random), context);
+      return atNs > context.timeNs ? atNs : nextOp(next(context), context);
     },
     update: () => generator,
   };
@@ -70,7 +73,7 @@ function cycle(
     const downNs = Math.max(faultNs, unservedSinceNs) + outageNsMax;
     return Math.round(Math.min(faultNs + durationNs, stalledNs, downNs)) + DELAY_NS;
   };
-  const heal = (next: Random): GeneratorLike => [
+  const heal = ({ random: next }: Context): GeneratorLike => [
     nemesis.finalGenerator(optionsOf(nemesis)),
     cycle(options, turn + 1, activity.acknowledgedNs, next),
   ];

@@ -1,7 +1,8 @@
-/** What a run writes down as it happens: the history, the log lines that checks need, and node outages. */
+/** What a run writes down as it happens: the history, the log lines that checks need, outages and leaders. */
 import type { EnvironmentMask } from '../clients/environment-mask.ts';
 import { mayBeAssertionLine } from '../core/assertion.ts';
 import type { LogLine } from '../core/cluster.ts';
+import { LeadershipLog } from '../core/failover/leadership.ts';
 import { type FaultRecord, faultsOf } from '../core/faults/faults.ts';
 import { declaredAccesses } from '../core/history/access.ts';
 import { History, type NewOp } from '../core/history/history.ts';
@@ -33,6 +34,9 @@ export class Journal {
   /** Every line if a checker reads logs, and otherwise only those that may be assertions. */
   readonly logs: LogLine[] = [];
   readonly outages = new OutageLog();
+  /** From the roles that the deployment observes, and from the role events in the logs. */
+  readonly observedLeaders = new LeadershipLog();
+  readonly loggedLeaders = new LeadershipLog();
   /** Set if the load and the faults adapt to the system. It also needs the lines that the start logs. */
   readonly activity: Activity | undefined;
   logLineCount = 0;
@@ -57,6 +61,7 @@ export class Journal {
     const { recorder, mask } = this.#setup;
     this.logLineCount++;
     this.activity?.onLog(line);
+    this.loggedLeaders.addLine(line);
     if (this.#retainsLogs || mayBeAssertionLine(line.text)) this.logs.push(line);
     recorder?.log({ ...line, text: mask.text(line.text) });
   }

@@ -37,6 +37,8 @@ export interface MainPhaseOptions {
   readonly recoveryNs: number;
   /** Heals may be slow or late, so the load continues for a whole recovery period after the last heal. */
   readonly waitsForHeals: boolean;
+  /** The time limit is only an upper bound: the recovery period begins as soon as the faults are over. */
+  readonly endsWithFaults?: boolean;
   /** Set if a recovery period ends once the system has recovered. */
   readonly short?: ShortRecovery | undefined;
   /** The nemeses that get make-up faults while they are unproven. */
@@ -77,7 +79,12 @@ export class MainPhase extends Combinator {
   op(context: Context): Step | NoStep {
     let load = this.#nextLoad(context);
     const fault = this.#state.faults?.op(context) ?? null;
-    const { short } = this.#options;
+    const { short, endsWithFaults, recoveryNs } = this.#options;
+    if (fault === null && endsWithFaults && context.isFree(NEMESIS_THREAD)) {
+      const loadEndNs = Math.min(this.#state.loadEndNs, (this.#state.healedNs || Infinity) + recoveryNs);
+      const state = { ...this.#state, faults: null, loadEndNs };
+      return new MainPhase({ ...this.#options, endsWithFaults: false }, state).op(context);
+    }
     if (fault === null && short !== undefined && this.#isRecovering(context)) {
       if (short.hasRecovered && this.#nextAttempt() !== -1) return this.#extend(context);
       const next = short.next(context.timeNs, this.#regularEndNs(context));
@@ -117,7 +124,7 @@ export class MainPhase extends Combinator {
     const addedNs = recoveryNs - this.#options.recoveryNs;
     const endNs = Math.max(loadEndNs + addedNs, healedNs + recoveryNs, endNsMin);
     return new MainPhase(
-      { ...this.#options, recoveryNs, short: undefined, opLimit: undefined },
+      { ...this.#options, recoveryNs, short: undefined, opLimit: undefined, endsWithFaults: false },
       { ...this.#state, stage: 'regular', faults: null, loadEndNs: endNs },
     );
   }

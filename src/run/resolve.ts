@@ -248,7 +248,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(checkerOptions === undefined ? {} : { checkerOptions }),
     ...(input.invariants === false && { invariants: false }),
     ...faults,
-    ...(await resolveSearch(input, { catalog, deployment, faults })),
+    ...(await resolveSearch(input, { catalog, deployment, target: target.plugin, faults })),
     nemesisTargets: input.nemesisTargets ?? [],
     nemesisIntervalS: checked('nemesis-interval', nemesisIntervalS, RANGES.nemesisIntervalS),
     on: deployment.name,

@@ -36,6 +36,7 @@ import { briefFaults } from './brief-faults.ts';
 import { declaredOperations } from './declared-operations.ts';
 import { repeatedFaults } from './elastic-plan.ts';
 import type { FittedRate } from './fitted-rate.ts';
+import { heldFault, loadSlowdown } from './held-fault.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { needsOutageLimit, withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
@@ -105,12 +106,20 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
     isRealTime || isServer(target)
       ? concat(generator, repeatedHeals({ history, nemeses, healing: healingOf }))
       : generator;
+  const isHeld = scenario.pace === 'failover' && pattern === undefined;
+  const held = (beginNs: number): GeneratorLike =>
+    between(
+      { beginNs, endNs: beginNs + scenario.timeLimitS * NS_PER_S },
+      heldFault({ history, nemeses, clientNodes: scenario.clientNodes ?? parts.nodes, beginNs }),
+    );
   const faults = (startNs: number) =>
     onNemesis(
       untilHealed(
         pattern
           ? concat(repeatedFaults(pattern, startNs + scenario.timeLimitS * NS_PER_S), healingOf(nemeses))
-          : faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs),
+          : isHeld
+            ? concat(held(startNs), healingOf(nemeses))
+            : faultsOf(scenario, { nemeses, triggers, activity, optionsOf, isRealTime, service }, startNs),
       ),
     );
   const main = mainPhase({
@@ -120,6 +129,7 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
     waitsForHeals: isRealTime || traitsOf(target).isExternal || scenario.schedule !== undefined,
+    endsWithFaults: isHeld,
     short: recoveryS > 0 ? live.shortRecovery : undefined,
     // A schedule file lists exactly the faults that the user wants.
     required: (scenario.schedule ?? pattern) === undefined ? nemeses : [],
@@ -166,10 +176,10 @@ function loadOf(scenario: Scenario, load: GeneratorLike, live: LiveRun): Generat
 }
 
 function paced(
-  { rate: rateMax, recoveryRate }: Scenario,
+  { rate: rateMax, recoveryRate, pace }: Scenario,
   endNs: number,
   load: GeneratorLike,
-  { shortRecovery, fittedRate, periods }: LiveRun,
+  { shortRecovery, fittedRate, periods, activity }: LiveRun,
 ): GeneratorLike {
   const gapNsMax = (timeNs: number): number => {
     const rate = fittedRate?.current ?? rateMax;
@@ -179,7 +189,10 @@ function paced(
     if (recoveryRate === undefined) return Math.round((2 * NS_PER_S) / rate);
     return gapNsAt(timeNs < endNs ? rate : Math.max(recoveryRate, shortRecovery?.rateMin ?? 0));
   };
-  const gapNs: Gap = (random, { timeNs }) => random.int(gapNsMax(timeNs));
+  const slowedGapNsMax = (timeNs: number): number =>
+    Math.round(gapNsMax(timeNs) * loadSlowdown(activity!, timeNs));
+  const slows = (): boolean => pace === 'failover' && activity !== undefined && !periods?.isExtended;
+  const gapNs: Gap = (random, { timeNs }) => random.int((slows() ? slowedGapNsMax : gapNsMax)(timeNs));
   // At a constant rate, the gaps are exactly those of `stagger`, on which recorded seeds depend.
   return spaced({ firstNs: recoveryRate === undefined ? -Infinity : 0, gapNs }, load);
 }

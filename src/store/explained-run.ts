@@ -17,11 +17,12 @@ import { EXPLAINED_RUN_FORMAT } from './run-formats.ts';
 import { readStored, storedText } from './stored-json.ts';
 
 export function writeExplainedRun(dir: string, run: ExplainedRun): void {
-  const { results, faults, outages, logs } = run;
+  const { results, faults, outages, leaderships, logs } = run;
   const encoder = new OpEncoder();
   const history = Array.from(run.history, (op) => encoder.line(op).trimEnd());
   const { accesses, notation } = run.history;
-  const text = storedText('explanation', { results, faults, outages, history, accesses, notation, logs });
+  const ofResult = { results, faults, outages, leaderships };
+  const text = storedText('explanation', { ...ofResult, history, accesses, notation, logs });
   writeContained(dir, FILES.explainedRun, text);
 }
 

@@ -87,7 +87,7 @@ const scenario = v.object({
   workload: text,
   nemeses: v.array(text),
   nemesisTargets: strings,
-  pace: v.optional(v.picklist(['adaptive', 'brief'], 'a pace')),
+  pace: v.optional(v.picklist(['adaptive', 'brief', 'failover'], 'a pace')),
   nemesisOptions: v.optional(v.record(string, v.union([string, number], 'a string or a number'))),
   quiet: v.optional(v.object({ lengthS: number, everyS: number })),
   rotates: v.optional(v.boolean()),
@@ -282,7 +282,13 @@ export const EGRESS_EVIDENCE: v.GenericSchema = v.object({
   gaps: v.array(v.object({ subject: string, reason: string })),
 });
 
+const leaderships = v.optional(
+  v.array(v.object({ node: string, fromMs: number, untilMs: v.nullable(number) })),
+);
+
 const evidence = v.object({
+  leaderships,
+  declaresLeader: v.optional(v.literal(true)),
   userFileCopies: v.optional(v.nullable(string)),
   changedRecords: v.optional(
     v.array(v.object({ resource: string, id: string, fields: v.optional(strings) })),
@@ -326,6 +332,8 @@ export const RECOVERY_NOTES = {
     v.array(v.object({ ...DECLARED_BOUND, nodes: v.optional(strings), command: v.optional(string) })),
   ),
   keptBounds: v.optional(v.array(v.object({ ...DECLARED_BOUND, slowestMs: number }))),
+  failoverSummary: v.optional(v.object({ count: number, shortestMs: number, longestMs: number })),
+  untestedFailover: v.optional(v.object({ isDeclared: v.boolean(), faultMs: number, command: string })),
 };
 
 export const WARNING_FIELDS = {
@@ -361,6 +369,9 @@ const result = v.object({
       repeatedEvidence: v.optional(strings),
       scheduleIndex: v.optional(v.number()),
     }),
+  ),
+  failovers: v.optional(
+    v.array(v.object({ from: string, to: string, nemesis: string, atMs: number, durationMs: number })),
   ),
   outages: v.optional(v.array(v.object({ node: string, fromMs: number, untilMs: v.nullable(number) }))),
   results: v.array(
@@ -526,6 +537,7 @@ export const EXPLAINED_RUN_FORMAT: StoredFormat<StoredExplainedRun> = {
   format: 'explanation',
   schema: v.object({
     ...v.pick(result, ['results', 'faults', 'outages']).entries,
+    leaderships,
     history: strings,
     accesses,
     notation: v.optional(string),

@@ -23,6 +23,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     seed: scenario.seed,
     counts,
     faults,
+    ...(result.failovers && { failovers: result.failovers }),
     anomalies: anomaliesOf(results),
     checkers: results.map(({ checker, valid, summary, stats }) => ({ checker, valid, summary, stats })),
     durationMs: result.durationMs,
@@ -35,5 +36,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
 /** The fields that describe all seeds of a command. They replace those of any one run. */
 export function summaryJson(summary: SeedsSummary): JsonObject {
   const { valid, warnings, warningDetails, slowestRecovery, untestedBounds, keptBounds } = summary;
-  return { valid, warnings, warningDetails, slowestRecovery, untestedBounds, keptBounds };
+  const { failoverSummary, untestedFailover } = summary;
+  const notes = { slowestRecovery, untestedBounds, keptBounds, failoverSummary, untestedFailover };
+  return { valid, warnings, warningDetails, ...notes };
 }

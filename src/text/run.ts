@@ -5,6 +5,7 @@
 
 import { crashIdentity } from '../core/crash.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
+import { type FailoverNotes, failoverText } from '../core/failover/summary.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { exitConsequences, type FinalExit, mayBeWaiting } from '../core/verdict/exit-consequences.ts';
@@ -258,8 +259,13 @@ export function activityLines(result: RunResult): string[] {
     probes ? labelled('probes', counts) : labelled('operations', `${counts}; ${rate} ops/s`),
     ...fittedLoadLines(result),
     ...faultLines(result),
+    ...failoverLines(result),
     labelled('time', time),
   ];
+}
+
+export function failoverLines({ failoverSummary }: FailoverNotes): string[] {
+  return failoverSummary === undefined ? [] : [labelled('leader', failoverText(failoverSummary))];
 }
 
 function faultLines({ valid, scenario, faults }: RunResult): string[] {

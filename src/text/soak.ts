@@ -23,7 +23,7 @@ import { assertionLines } from './assertions.ts';
 import { coverageJson, coverageLines, untriedLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
-import { findingLines } from './run.ts';
+import { failoverLines, findingLines } from './run.ts';
 import { type JsonObject, runJson, summaryJson } from './run-json.ts';
 import { unfinishedSeedLines } from './running-seed.ts';
 import { faultAdviceLines, searchLines, untriedRecipeLines, untriedText } from './search.ts';
@@ -95,6 +95,7 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
     ),
     labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${effective} effective`),
     ...(coverage.damagedFiles ? [labelled('corrupted', damagedFilesText(coverage.damagedFiles))] : []),
+    ...failoverLines(summary),
     ...(summary.keptBounds ? [labelled('bounds', keptBoundsText(summary.keptBounds))] : []),
     ...(isVerbose ? coverageLines(coverage, probes !== undefined) : untriedLines(coverage)),
     ...(isVerbose ? searchLines(soak) : untriedRecipeLines(soak)),

@@ -1,9 +1,11 @@
 /**
  * The state of each node over time: leader in which term, down, paused, clock skewed. Roles come from log
- * events such as `became-leader {"term":3}`, downtime from the run's record of its processes, and the rest
- * from the evidence of faults. A role ends with the node's next role, or when it goes down.
+ * events such as `became-leader {"term":3}` or from observed leaderships, downtime from the run's record of
+ * its processes, and the rest from the evidence of faults. A role ends with the node's next role, or when it
+ * goes down.
  */
 
+import type { LeaderPeriod } from '../core/failover/leadership.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { parseRoleEvent } from '../core/log-event.ts';
@@ -22,6 +24,8 @@ export interface NodeSpan {
   readonly group?: string | undefined;
   /** The term of the role, in digits, because it may exceed a safe integer. */
   readonly term?: string | undefined;
+  /** The role is a server's claim, and the times are those at which faultline noticed its changes. */
+  readonly isObserved?: true;
 }
 
 const GROUP_CHARS_MAX = 40;
@@ -32,6 +36,8 @@ export interface NodeSources {
   readonly faults: readonly FaultRecord[];
   /** Runs of earlier releases have none; their downtime is inferred from the faults and the exits. */
   readonly outages?: readonly NodeOutage[] | undefined;
+  /** For servers that report their leader. */
+  readonly leaderships?: readonly LeaderPeriod[] | undefined;
   /** Nodes that exited by themselves. */
   readonly exits?: readonly { readonly node: string; readonly atMs: number }[];
   readonly endMs: number;
@@ -209,8 +215,19 @@ function clockSpans({ evidence, atMs, untilMs }: FaultRecord, endMs: number): No
   });
 }
 
+/** Role events have terms and exact times, so they take precedence. */
+function rolesOf(sources: NodeSources): NodeSpan[] {
+  const logged = loggedRoles(sources);
+  if (logged.some(({ kind }) => kind === 'leader')) return logged;
+  const observed = (sources.leaderships ?? []).map(({ node, fromMs, untilMs }): NodeSpan => {
+    const times = { fromMs, untilMs: untilMs ?? sources.endMs };
+    return { node, ...times, kind: 'leader', label: 'seen as leader', isObserved: true };
+  });
+  return [...logged, ...observed];
+}
+
 /** Where a node runs several groups, each has roles of its own. */
-function rolesOf({ logs, endMs }: NodeSources): NodeSpan[] {
+function loggedRoles({ logs, endMs }: NodeSources): NodeSpan[] {
   const open = new Map<string, NodeSpan>();
   const spans: NodeSpan[] = [];
   for (const { node, timeNs, text } of logs) {

@@ -1,5 +1,6 @@
 /** The input of a report renderer. A renderer returns text and writes no file. */
 import type { LogLine } from '../core/cluster.ts';
+import type { LeaderPeriod } from '../core/failover/leadership.ts';
 import type { History } from '../core/history/history.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
@@ -29,7 +30,9 @@ export interface ReportInput {
 
 /** What a report needs of the shrunk run, or of a failing rerun. */
 export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
-  Pick<RunResult, 'faults' | 'results' | 'outages'>;
+  Pick<RunResult, 'faults' | 'results' | 'outages'> & {
+    readonly leaderships?: readonly LeaderPeriod[] | undefined;
+  };
 
 /** What `explain` found. */
 export interface Cause {

@@ -8,10 +8,12 @@ import { type FaultCoverage, isMostlyDown } from './coverage.ts';
 
 export type Downtime = Pick<FaultCoverage, 'downMs' | 'underFaultsMs'>;
 
-export function recoveryWarnings({ slowestRecovery: slow, untestedBounds = [] }: RecoveryNotes): Warning[] {
+export function recoveryWarnings(notes: RecoveryNotes): Warning[] {
+  const { slowestRecovery: slow, untestedBounds = [], untestedFailover } = notes;
   const untested = untestedBounds.map((bound) =>
     warning('untested-bound', { ...bound, subject: [bound.kind, bound.role ?? []].flat().join(' ') }),
   );
+  if (untestedFailover !== undefined) untested.push(warning('untested-failover', untestedFailover));
   return slow === undefined ? untested : [warning('slow-recovery', slow), ...untested];
 }
 

@@ -58,13 +58,14 @@ export function summarizeSeeds(set: SeedSet): SeedsSummary {
     ...searchWarnings(set),
     ...others,
   ];
+  // For a declared leader, the verdict says that failover was not tested.
+  const isInVerdict = valid === 'unknown' && notes.untestedFailover?.isDeclared === true;
+  const ofRecovery = recoveryWarnings(isInVerdict ? { ...notes, untestedFailover: undefined } : notes);
   const ofDowntime = downtime === undefined || drawsFaults ? [] : downtimeWarnings(downtime, seeds);
   return {
     valid,
     ...notes,
-    ...warningFields(
-      [...recoveryWarnings(notes), ...ofSet, ...mergedWarnings(ofSeeds), ...ofDowntime].filter(applies),
-    ),
+    ...warningFields([...ofRecovery, ...ofSet, ...mergedWarnings(ofSeeds), ...ofDowntime].filter(applies)),
   };
 }
 
@@ -78,7 +79,7 @@ function ownWarnings(seed: Seed): Warning[] {
   // A seed that an older release has stored has these facts as data, but its warnings only as text.
   const warningDetails = seed.warningDetails ?? [...egressWarnings(seed.egress), ...recoveryWarnings(seed)];
   return warningsIn({ ...seed, warningDetails }).filter(
-    ({ code }) => code !== 'slow-recovery' && code !== 'untested-bound',
+    ({ code }) => code !== 'slow-recovery' && code !== 'untested-bound' && code !== 'untested-failover',
   );
 }
 

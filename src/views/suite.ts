@@ -4,6 +4,7 @@
  */
 
 import type { Crash } from '../core/crash.ts';
+import type { FailoverSummary } from '../core/failover/summary.ts';
 import type { KeptBound, SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { Warning } from '../core/warnings/warning.ts';
@@ -43,6 +44,8 @@ export interface CellOutcome extends SuiteCell {
   readonly slowestRecovery?: SlowRecovery;
   /** The declared bounds that its seeds tested and kept. */
   readonly keptBounds?: readonly KeptBound[];
+  /** Omitted if its seeds had no failover. */
+  readonly failoverSummary?: FailoverSummary;
   /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
   /** The number of invalid seeds among `ran`. Outcomes of earlier versions lack this field. */

@@ -1,5 +1,5 @@
-/** The table of faults: what, where, when, and the evidence. */
-import { type FaultRecord, type History, NS_PER_MS, type RunResult } from '../../../src/index.ts';
+/** The table of faults: what, where, when, and the evidence. The failovers that they caused follow it. */
+import { duration, type FaultRecord, type History, NS_PER_MS, type RunResult } from '../../../src/index.ts';
 import { durationText, fieldsText, momentText } from '../format.ts';
 import { coloursOf, nodesText } from './bands.ts';
 
@@ -24,6 +24,16 @@ export function faultTableOf(result: RunResult, history: History) {
     evidence: fieldsText(fault.evidence),
   }));
   return { rows, hiddenCount: result.faults.length - rows.length };
+}
+
+/** A duration depends on the gaps of the load and on polls, so it is rounded more than other times. */
+export function failoverTableOf({ failovers = [] }: RunResult) {
+  const rows = failovers.slice(0, ROWS_MAX).map(({ from, to, group, nemesis, atMs, durationMs }) => ({
+    change: `${from} → ${to}${group === undefined ? '' : ` (${group})`}`,
+    fault: `${nemesis} at ${momentText(atMs)}`,
+    took: duration(durationMs),
+  }));
+  return { rows, hiddenCount: failovers.length - rows.length };
 }
 
 function keyOf(fault: Pick<FaultRecord, 'f' | 'atMs'>): string {

@@ -16,6 +16,7 @@ import {
   damagedFilesOf,
   damagedFilesText,
   evidenceTotals,
+  failoverText,
   hitsOf,
   invalidInReadingOrder,
   isLivenessOnly,
@@ -237,6 +238,9 @@ function metricsOf(result: RunResult, history: History) {
     { name: 'fail', value: countText(fail), kind: 'fail' },
     { name: 'info', value: countText(info), kind: 'info' },
     { name: 'faults that took effect', value: `${injected} of ${result.faults.length}`, kind: '' },
+    ...(result.failoverSummary
+      ? [{ name: 'leader', value: failoverText(result.failoverSummary), kind: '' }]
+      : []),
     { name: 'length of the run', value: durationText(result.durationMs), kind: '' },
   ];
 }

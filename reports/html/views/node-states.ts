@@ -17,6 +17,7 @@ export interface NodeStates {
 const STATES_MAX = 4;
 const LATE_NOTICE =
   'A node counts as down from when faultline saw that it had ended. Its connections may close earlier.';
+const OBSERVED_ROLES = "Leaders are the nodes' own claims, which faultline notices with a delay.";
 
 export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null, isReal = false): NodeStates {
   if (window === null) return { twoLeaders: null, states: [] };
@@ -27,6 +28,7 @@ export function nodeStatesOf(spans: readonly NodeSpan[], window: Window | null, 
   const listed = nearest(merged, window, STATES_MAX);
   const others = merged.length - listed.length;
   const notes = isReal && listed.some(({ kind }) => kind === 'down') ? [LATE_NOTICE] : [];
+  if (listed.some(({ isObserved }) => isObserved)) notes.push(OBSERVED_ROLES);
   return {
     twoLeaders: sameTermOf(spans, window) ?? overlapOf(listed, window),
     states: [...listed.map(stateText), ...(others === 0 ? [] : [`${others} more on the timeline`]), ...notes],
@@ -69,7 +71,8 @@ function sameTermOf(spans: readonly NodeSpan[], { untilMs }: Window): string | n
 }
 
 function overlapOf(spans: readonly NodeSpan[], window: Window): string | null {
-  const leaders = spans.filter(({ kind }) => kind === 'leader');
+  // Two servers are not polled at the same instant, and a deposed one may claim a role that it cannot use.
+  const leaders = spans.filter(({ kind, isObserved }) => kind === 'leader' && !isObserved);
   for (const [i, a] of leaders.entries()) {
     for (const b of leaders.slice(i + 1)) {
       const fromMs = Math.max(a.fromMs, b.fromMs);

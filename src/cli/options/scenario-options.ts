@@ -164,8 +164,10 @@ export const FAULT_OPTIONS = {
     doc: `Mean time between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}s; longer with many kinds)`,
   },
   pace: {
-    takes: 'adaptive|brief',
-    doc: "adaptive: faults and load follow the system's leader; brief: faults end soon after it stops serving (default: at random times)",
+    takes: 'adaptive|brief|failover',
+    doc:
+      "adaptive: faults and load follow the system's leader; brief: faults end soon after it stops serving; " +
+      'failover: one fault on the leader lasts until another node serves (default: at random times)',
   },
   trigger: {
     list: true,

@@ -34,7 +34,7 @@ const LEADER_ROLES: readonly string[] = [
   'manager',
 ];
 
-function leads(node: NodeView): boolean {
+export function leads(node: Pick<NodeView, 'role'>): boolean {
   return LEADER_ROLES.includes(node.role);
 }
 

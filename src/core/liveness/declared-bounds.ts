@@ -1,4 +1,5 @@
 /** What a target promises about its recovery, and what a run reports about it. All of it is stored. */
+import { type FailoverNotes, mergedFailoverNotes } from '../failover/summary.ts';
 import type { NodeId } from '../node.ts';
 import type { Verdict } from '../verdict/verdict.ts';
 
@@ -62,7 +63,7 @@ export interface SlowRecovery {
 }
 
 /** What limits the meaning of a verdict that is not invalid. */
-export interface RecoveryNotes {
+export interface RecoveryNotes extends FailoverNotes {
   readonly slowestRecovery?: SlowRecovery | undefined;
   /** The declared bounds that the run could not test. */
   readonly untestedBounds?: readonly UntestedBound[] | undefined;
@@ -75,11 +76,15 @@ export function recoveryNotes({
   slowestRecovery,
   untestedBounds = [],
   keptBounds = [],
+  failoverSummary,
+  untestedFailover,
 }: RecoveryNotes): RecoveryNotes {
   return {
     ...(slowestRecovery && { slowestRecovery }),
     ...(untestedBounds.length > 0 && { untestedBounds }),
     ...(keptBounds.length > 0 && { keptBounds }),
+    ...(failoverSummary && { failoverSummary }),
+    ...(untestedFailover && { untestedFailover }),
   };
 }
 
@@ -95,7 +100,7 @@ export function mergedRecoveryNotes(
   const kept = runs.some(({ valid }) => valid === false) ? [] : runs.flatMap((run) => run.keptBounds ?? []);
   const slowestLast = kept.sort((a, b) => a.slowestMs - b.slowestMs);
   const keptBounds = [...new Map(slowestLast.map((bound) => [boundEvent(bound), bound])).values()];
-  return recoveryNotes({ slowestRecovery, untestedBounds, keptBounds });
+  return recoveryNotes({ slowestRecovery, untestedBounds, keptBounds, ...mergedFailoverNotes(runs) });
 }
 
 function untestedInAll(

@@ -28,6 +28,7 @@ export type ReasonCode =
   | 'unconfirmed'
   | 'missing-seeds'
   | 'unmet-assertion'
+  | 'untested-failover'
   | 'unproven-fix';
 
 export interface Reason {

@@ -1,5 +1,6 @@
 /** What a verdict needs to know of a run beyond its history and check results. Stored in `result.json`. */
 
+import type { LeaderPeriod } from '../failover/leadership.ts';
 import type { Accesses } from '../history/access.ts';
 import type { ChangedRecord } from './changed-records.ts';
 import type { EgressEvidence } from './egress.ts';
@@ -21,6 +22,10 @@ export interface RunEvidence {
   readonly notation?: string;
   /** The selectors of the scenario that chose at random, because the target cannot tell its leader. */
   readonly blindSelectors?: readonly string[];
+  /** Who led when. Set for servers that report their leader, even if none has led. */
+  readonly leaderships?: readonly LeaderPeriod[];
+  /** The target's cluster declaration has `leader`. */
+  readonly declaresLeader?: true;
   /** Why the system did not start. */
   readonly notReady?: string;
   /** The user ended the run early. */

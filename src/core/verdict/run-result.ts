@@ -2,6 +2,7 @@
  * The outcome of a run, as it stands in `result.json`. The schema is documented in docs/reference/json.md.
  */
 
+import type { Failover } from '../failover/failovers.ts';
 import type { FaultRecord } from '../faults/faults.ts';
 import type { Fingerprint } from '../fingerprint.ts';
 import type { RecoveryNotes } from '../liveness/declared-bounds.ts';
@@ -52,6 +53,8 @@ export interface RunResult extends RecoveryNotes {
   readonly faults: readonly FaultRecord[];
   /** When the nodes' processes were not running. Missing in runs of older releases. */
   readonly outages?: readonly NodeOutage[] | undefined;
+  /** In the order of their faults. Omitted if there was none. */
+  readonly failovers?: readonly Failover[] | undefined;
   readonly results: readonly CheckResult[];
   /** The length of the run; virtual time in the simulator. */
   readonly durationMs: number;

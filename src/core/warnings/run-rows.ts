@@ -1,4 +1,6 @@
 /** The warnings about one run: what it has touched, and what its faults have left untested. */
+
+import { type UntestedFailover, untestedFailoverText } from '../failover/summary.ts';
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
 import type { SlowRecovery, UntestedBound } from '../liveness/declared-bounds.ts';
 import { slowRecoveryText, untestedBoundText } from '../liveness/recovery-text.ts';
@@ -58,6 +60,9 @@ export const RUN_WARNINGS = {
   'untested-bound': {
     accompaniesFailure: true,
     text: (bound: About & UntestedBound) => untestedBoundText(bound),
+  },
+  'untested-failover': {
+    text: (untested: UntestedFailover) => untestedFailoverText(untested),
   },
   'undecoded-links': {
     text: ({ subject }: About) =>

@@ -385,6 +385,7 @@ export class ServerSystem implements SimSystem {
       onDone: () => {},
       isOutside: (node) => this.#operator?.members?.isOutside(node) ?? false,
     });
+    this.#access.roles.onChange = (node, role) => this.#spec.onRole?.(node, role, this.#world.nowNs);
     this.supervisor = new Supervisor({
       nodes: this.#nodes,
       clock,

@@ -20,7 +20,7 @@ export function causeOfAnomaly(
   others: ComparedLogs = { failing: [], passing: [] },
   confirmed: readonly FaultRecord[] = [],
 ): Explained['cause'] {
-  const { scenario, faults, outages, results } = result!;
+  const { scenario, faults, outages, results, evidence } = result!;
   const calls = readWitnessCalls(dir, anomaly.message);
   // A confirmed fault says more than calls that show no cause.
   const diagnosed = calls?.diagnosis?.stage === 'unknown' && confirmed.length > 0 ? undefined : calls;
@@ -36,6 +36,7 @@ export function causeOfAnomaly(
         logs,
         faults,
         outages,
+        leaderships: evidence?.leaderships,
         results,
         anomaly,
         confirmed,

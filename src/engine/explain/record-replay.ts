@@ -13,6 +13,7 @@ import { anomaliesLike } from '../../run/trial.ts';
 import { type RunOutcome, run } from '../../run.ts';
 
 export interface ReplayRecord extends RecordedReplay, Pick<RunOutcome, 'results' | 'outages'> {
+  readonly leaderships?: RunOutcome['evidence']['leaderships'] | undefined;
   readonly trace: { readonly hash: string };
   /** Empty unless the replay was recorded with `hasActions`. */
   readonly actions: readonly ProgramAction[];
@@ -46,6 +47,7 @@ export async function recordReplay(
     faults,
     results,
     trace,
+    evidence,
     outages = [],
   } = await run({
     scenario,
@@ -73,6 +75,7 @@ export async function recordReplay(
     results,
     trace: { hash: trace!.hash },
     outages,
+    leaderships: evidence.leaderships,
     actions,
     anomaly,
   };

@@ -40,6 +40,7 @@ export async function causeOfReplay(
   const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
   const evidence = {
     ...(timelines.steps && { steps: timelines.steps }),
+    leaderships: replay.leaderships,
     ...(explanation !== NOT_MEASURED && { explanation }),
   };
   const unshrunk = unshrunkRun(replay);

@@ -1,5 +1,5 @@
 /** Runs a real seed within the budget of its soak: it fits the time limit, and stops a seed that overruns. */
-import type { Scenario } from '../../core/scenario.ts';
+import { endsBeforeTimeLimit, type Scenario } from '../../core/scenario.ts';
 import { NS_PER_S } from '../../core/time.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
 import type { Progress } from '../../run.ts';
@@ -63,8 +63,8 @@ export async function budgetedRun(
     spare,
   );
   const wallMs = context.clock.nowMs() - startMs;
-  // A load with a limit on its operations mostly ends long before its time limit.
-  const timeLimitS = Math.min(scenario.timeLimitS, scenario.opLimit ? run.seed.durationMs / 1000 : Infinity);
+  const lastedS = endsBeforeTimeLimit(scenario) ? run.seed.durationMs / 1000 : Infinity;
+  const timeLimitS = Math.min(scenario.timeLimitS, lastedS);
   if (!run.result.evidence?.interrupted) timer.add({ ...scenario, timeLimitS }, wallMs, setUpMs);
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
 

@@ -4,6 +4,7 @@
  */
 import type { Catalog } from '../../catalog.ts';
 import { type History, NONE } from '../../core/history/history.ts';
+import { endsBeforeTimeLimit } from '../../core/scenario.ts';
 import { NS_PER_S } from '../../core/time.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
@@ -31,8 +32,7 @@ export async function shorterRun(
   if (options.signal.aborted || isHung(failed) || failed.isTooSlow || evidence.isAborted) return undefined;
   // A schedule must end within the time limit.
   if (history.length === 0 || scenario.schedule !== undefined) return undefined;
-  // The number of operations decides the length of such a run.
-  if (scenario.opLimit !== undefined) return undefined;
+  if (endsBeforeTimeLimit(scenario)) return undefined;
   const final = await finalAnomaliesOf(failed, options.catalog);
   const kinds = kindsOf(failed);
   // A kind that is not final has no such time, and keeps the run as it is.

@@ -283,7 +283,7 @@ function cellOutcome(
   const before = previous?.cells.find((each) => each.id === id);
   const totalMs = (field: 'downMs' | 'underFaultsMs'): number =>
     results.reduce((sum, { faultCoverage }) => sum + (faultCoverage?.[field] ?? 0), 0);
-  const { warningDetails, slowestRecovery, keptBounds } = summarizeSeeds({
+  const { warningDetails, slowestRecovery, keptBounds, failoverSummary } = summarizeSeeds({
     // A regression tests only its own failure, so its other weaknesses do not matter either.
     valid: lead || isRegression ? false : valid,
     seeds: results,
@@ -311,6 +311,7 @@ function cellOutcome(
     ...(warningDetails.length > 0 && warningFields(warningDetails)),
     ...(slowestRecovery && { slowestRecovery }),
     ...(keptBounds && { keptBounds }),
+    ...(failoverSummary && { failoverSummary }),
     isNew: lead?.isNew === true && lead.failure.acknowledged === null,
     isAcknowledged: lead !== undefined && valid === true,
     ...(results[0]?.variants !== undefined && { variants: results[0].variants }),

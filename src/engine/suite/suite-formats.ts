@@ -292,6 +292,7 @@ export const OUTCOME_FORMAT = suiteFormat<SuiteOutcome>(
       v.object({
         ...cell,
         keptBounds: RECOVERY_NOTES.keptBounds,
+        failoverSummary: RECOVERY_NOTES.failoverSummary,
         valid: verdict,
         ran: v.optional(count),
         trend: v.optional(v.array(metrics)),

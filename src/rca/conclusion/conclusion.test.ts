@@ -676,3 +676,18 @@ it('the conclusion of a wrong total names only an add that is known to account f
   expect([named('exact', 0), named('exact', 2)]).toEqual([0, 2]);
   expect([named('one-of', 0, 2), named(undefined)]).toEqual([undefined, undefined]);
 });
+
+it('says no more about the leaders of servers than polls have shown', () => {
+  const electionIn = (oldUntilMs, ...more) => {
+    const leaderships = [
+      { node: 'n1', fromMs: 0, untilMs: oldUntilMs },
+      { node: 'n2', fromMs: 600, untilMs: more.length === 0 ? null : 2000 },
+      ...more,
+    ];
+    const { facts } = storyOf(staleRead([partition('12 21')], { leaderships }));
+    return facts.find(({ kind }) => kind === 'election');
+  };
+  expect(electionIn(null)).toMatchObject({ node: 'n2', rival: 'n1', isObserved: true });
+  expect(electionIn(6100)).toMatchObject({ node: 'n2', rival: undefined });
+  expect(electionIn(550, { node: 'n2', fromMs: 3000, untilMs: null })).toMatchObject({ atMs: 600 });
+});

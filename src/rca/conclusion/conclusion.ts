@@ -34,7 +34,7 @@ export function conclusionOf(given: ConclusionInput): readonly string[] {
 
 /** The conclusion for the leading anomaly of a stored run; empty if it has none. */
 export function conclusionOfRun({
-  result: { results, faults, outages, scenario, causes = [] },
+  result: { results, faults, outages, scenario, evidence, causes = [] },
   history,
   logs,
 }: Pick<ConclusionInput, 'history' | 'logs'> & { readonly result: RunResult }): readonly string[] {
@@ -43,7 +43,8 @@ export function conclusionOfRun({
   // A history that has lost the witness may have lost its faults too, so the failure would seem to need none.
   const isIncomplete = causes.some(({ code }) => code === 'incomplete');
   if (isIncomplete && hasLostWitness(anomaly, history)) return [];
-  return conclusionOf({ history, logs, faults, outages, results, anomaly, nodes: nodesOfScenario(scenario) });
+  const [nodes, leaderships] = [nodesOfScenario(scenario), evidence?.leaderships];
+  return conclusionOf({ history, logs, faults, outages, leaderships, results, anomaly, nodes });
 }
 
 /** A run directory that another tool wrote may lack these fields. */

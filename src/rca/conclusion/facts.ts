@@ -1,4 +1,5 @@
 /** What a conclusion is made from, and the facts that it can state. Each fact carries its evidence. */
+import type { LeaderPeriod } from '../../core/failover/leadership.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
 import type { LogLine } from '../../core/log-line.ts';
@@ -22,6 +23,7 @@ export interface ConclusionInput {
   /** Empty for a history file, whose faults and times are unknown. */
   readonly nodes: readonly string[];
   readonly outages?: readonly NodeOutage[] | undefined;
+  readonly leaderships?: readonly LeaderPeriod[] | undefined;
   readonly actions?: readonly ProgramAction[] | undefined;
   readonly wire?: RecordedRun['wire'];
   /** The run before shrinking, if it was recorded too. */
@@ -88,6 +90,8 @@ export interface Election extends Dated<'election'> {
   readonly node: string;
   /** An earlier leader of the same group that had not stepped down when the failure happened. */
   readonly rival?: string | undefined;
+  /** The roles are the claims of servers, and the election came some time before `atMs`. */
+  readonly isObserved?: true;
 }
 
 /** An operation of the witness completed. */

@@ -1,13 +1,17 @@
-/** Which node was leader when, as far as the nodes log it. */
+/** Which node was leader when, as far as the nodes log it or faultline has observed it. */
 import { type NodeSpan, nodeSpansOf } from '../../views/node-spans.ts';
 import type { ConclusionInput, Election } from './facts.ts';
 import { IN_FLIGHT_MS, type Scope } from './scope.ts';
 
+/** The end of a server's claim is noticed up to this much later: after a poll's pause and timeout. */
+const ROLE_DELAY_MS_MAX = 6000;
+
 export class Leadership {
   readonly #terms: readonly NodeSpan[];
 
-  constructor({ history, logs, faults, outages }: ConclusionInput) {
-    const spans = logs.length === 0 ? [] : nodeSpansOf({ history, logs, faults, outages, endMs: Infinity });
+  constructor({ history, logs, faults, outages, leaderships }: ConclusionInput) {
+    const sources = { history, logs, faults, outages, leaderships, endMs: Infinity };
+    const spans = logs.length === 0 && leaderships === undefined ? [] : nodeSpansOf(sources);
     const terms = spans.filter(({ kind }) => kind === 'leader');
     // The leader of a named group, such as that of the metadata, need not lead what the witness used.
     const isOneGroup = terms.every(({ group }) => group === undefined);
@@ -22,15 +26,20 @@ export class Leadership {
   /** The last election before the failure, unless it is the first of the run. */
   lastElection(scope: Scope): Election | undefined {
     const earlier = this.#terms.filter(({ fromMs }) => fromMs <= scope.untilMs);
-    const last = earlier.pop();
-    if (last === undefined || earlier.length === 0) return undefined;
+    // A leader that has missed a poll was not elected again.
+    const index = earlier.findLastIndex((each, i) => !each.isObserved || each.node !== earlier[i - 1]?.node);
+    if (index <= 0) return undefined;
+    const [last] = earlier.splice(index) as [NodeSpan];
+    // A shorter overlap of observed roles may be due to the order of the polls.
+    const overlapMsMin = last.isObserved ? ROLE_DELAY_MS_MAX : 0;
     const rival = earlier.findLast(
       ({ node, untilMs }) =>
         node !== last.node &&
-        untilMs > last.fromMs &&
+        untilMs > last.fromMs + overlapMsMin &&
         scope.nodes.includes(node) &&
         untilMs >= scope.untilMs - IN_FLIGHT_MS,
     );
-    return { kind: 'election', atMs: last.fromMs, node: last.node, rival: rival?.node };
+    const observed = last.isObserved && { isObserved: last.isObserved };
+    return { kind: 'election', atMs: last.fromMs, node: last.node, rival: rival?.node, ...observed };
   }
 }

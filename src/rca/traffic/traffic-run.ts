@@ -1,5 +1,6 @@
 /** Makes of a real run's traffic, history, logs and outages the actions that a simulated run records. */
 
+import type { LeaderPeriod } from '../../core/failover/leadership.ts';
 import { faultTraits, isFaultOfKind } from '../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { hitsOf } from '../../core/faults/protocol-step.ts';
@@ -17,6 +18,7 @@ import { CredentialMask } from './credential-mask.ts';
 export interface RealRun extends Pick<RecordedRun, 'history' | 'faults' | 'nodes'> {
   readonly logs: readonly LogLine[];
   readonly outages?: readonly NodeOutage[] | undefined;
+  readonly leaderships?: readonly LeaderPeriod[] | undefined;
 }
 
 /** The control process notes the end of a process at most this long before or after it. */

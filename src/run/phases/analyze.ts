@@ -3,11 +3,13 @@
  * all use this function, so they cannot disagree.
  */
 import type { EnvironmentMask } from '../../clients/environment-mask.ts';
+import { type LeaderPeriod, loggedLeaderships } from '../../core/failover/leadership.ts';
 import { withLikelyCause } from '../../core/verdict/leading-anomaly.ts';
 import type { Reasoned } from '../../core/verdict/reason.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { type CheckedRun, checkAssertions, checkRun } from '../checks.ts';
 import { withExcuses } from '../excuses/excuses.ts';
+import { observedFailovers, type RunFailovers } from '../failover-notes.ts';
 import { observedRecoveryNotes } from '../recovery-bounds.ts';
 import { type RunRecord, verdictOfRun } from '../verdict.ts';
 
@@ -16,13 +18,15 @@ export interface CollectedRecord extends CheckedRun {
   readonly observed: readonly CheckResult[];
   /** The results of an earlier analysis. Each stands unless this analysis repeats its check. */
   readonly earlier?: readonly CheckResult[];
+  /** A live run does not retain all of its logs, and reads their role events as they come. */
+  readonly loggedLeaders?: readonly LeaderPeriod[];
   /** What limits the meaning of an invalid verdict, or of any other. */
   caveat?(isInvalid: boolean): CheckResult | undefined;
   /** Hides the user's secrets in the results. A stored record is already masked. */
   readonly mask?: EnvironmentMask;
 }
 
-export type Analysis = RunRecord & Reasoned;
+export type Analysis = RunRecord & Reasoned & RunFailovers;
 
 export function analyze(record: CollectedRecord): Analysis {
   const { scenario, history, faults, observed, earlier = [] } = record;
@@ -36,7 +40,8 @@ export function analyze(record: CollectedRecord): Analysis {
   const excused = withExcuses(caveat === undefined ? found : [...found, caveat], { ...record, checked });
   const results = withLikelyCause(excused, history);
   const run = { scenario, history, faults, ...masked({ results, evidence: record.evidence }) };
-  return { ...run, ...verdictOfRun(run), ...masked(observedRecoveryNotes(run)) };
+  const failovers = observedFailovers(run, record.loggedLeaders ?? loggedLeaderships(record.logs ?? []));
+  return { ...run, ...verdictOfRun(run), ...masked({ ...observedRecoveryNotes(run), ...failovers }) };
 }
 
 function except(results: readonly CheckResult[], others: readonly CheckResult[]): CheckResult[] {

@@ -9,6 +9,9 @@ import type { RunEvidence } from '../../core/verdict/run-evidence.ts';
 import type { Counts } from '../../core/verdict/run-result.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { noteInput } from '../../input-files.ts';
+import { clusterOf } from '../../target/cluster-declaration.ts';
+import { isServer } from '../../target/kinds.ts';
+import { reportsLeader } from '../../target/server-target.ts';
 import { countOutcomes } from '../analysis.ts';
 import { blindSelectors } from '../blind-selectors.ts';
 import { recordEvidence } from '../changed-records.ts';
@@ -70,7 +73,8 @@ export async function collect(
     ...(await system.userErrors.results()),
   ];
   const caveat = (isInvalid: boolean): CheckResult | undefined => (isInvalid ? simulatorGaps : unsyncedData);
-  const record = { scenario, history, faults, logs, evidence, checks, observed, caveat, mask };
+  const loggedLeaders = journal.loggedLeaders.before(round.end.durationMs);
+  const record = { scenario, history, faults, logs, loggedLeaders, evidence, checks, observed, caveat, mask };
   return { record, measurements: measure(system, round, measured) };
 }
 
@@ -89,10 +93,18 @@ function runEvidence(system: System, { load, end }: Round): RunEvidence {
     ...(history.notation !== undefined && { notation: history.notation }),
     ...withoutEmptyFields({ blindSelectors: blindSelectors(system.scenario, system.parts) }),
     ...(incomplete !== undefined && { incomplete }),
+    ...leaderEvidence(system, end),
     ...gaps,
     ...(signal?.aborted && { interrupted: true }),
     ...(fittedRate !== undefined && { fittedRate }),
   };
+}
+
+function leaderEvidence({ parts, journal }: System, { durationMs }: RunEnd): Partial<RunEvidence> {
+  const target = parts.target.plugin;
+  if (!isServer(target) || !reportsLeader(target)) return {};
+  const leaderships = journal.observedLeaders.before(durationMs);
+  return { leaderships, ...(clusterOf(target)?.leader !== undefined && { declaresLeader: true }) };
 }
 
 function withoutEmptyFields(stored: Partial<Record<keyof RunEvidence, unknown>>): Partial<RunEvidence> {

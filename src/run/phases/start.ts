@@ -2,6 +2,7 @@
 import type { Cluster } from '../../core/cluster.ts';
 import type { ClusterObservers } from '../../core/cluster-observers.ts';
 import { FaultlineError } from '../../core/errors.ts';
+import { leads } from '../../core/faults/victims.ts';
 import type { NodeEvent } from '../../core/node-event.ts';
 import type { ClusterSpec } from '../../deployments/deployment.ts';
 import { watchRecords } from '../changed-records.ts';
@@ -78,6 +79,7 @@ function recordedSpec(setup: Setup, journal: Journal, options: StartOptions): Cl
     runDir: recorder?.dir ?? '',
     signal,
     onLog: (line) => journal.addLog(line),
+    onRole: (node, role, timeNs) => journal.observedLeaders.add({ node, timeNs, leads: leads({ role }) }),
     onMessage: recorder?.message?.bind(recorder),
     onPhase: (doing) => options.onPhase?.(doing),
     onNote: note,

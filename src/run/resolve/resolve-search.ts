@@ -7,13 +7,17 @@ import { ANY_TRIGGER, TRIGGERS } from '../../core/faults/trigger.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { Deployment } from '../../deployments/deployment.ts';
+import { isServer, type LoadedTarget } from '../../target/kinds.ts';
+import { reportsLeader } from '../../target/server-target.ts';
+import { DEPOSING_KINDS, deposingNemeses } from '../held-fault.ts';
 
 type SearchOptions = Pick<Scenario, 'triggers' | 'forks' | 'pace'>;
 
 interface Setting {
   readonly catalog: Catalog;
   readonly deployment: Deployment;
-  readonly faults: Pick<Scenario, 'nemeses' | 'schedule'>;
+  readonly target: LoadedTarget;
+  readonly faults: Pick<Scenario, 'nemeses' | 'schedule' | 'quiet'>;
 }
 
 function reject(message: string): never {
@@ -23,9 +27,22 @@ function reject(message: string): never {
 export async function resolveSearch(input: SearchOptions, setting: Setting): Promise<SearchOptions> {
   const { pace } = input;
   if (pace === undefined) return simulatorOptions(input, setting);
-  if (pace !== 'adaptive' && pace !== 'brief') reject(`--pace must be "adaptive" or "brief", not "${pace}"`);
+  if (pace !== 'adaptive' && pace !== 'brief' && pace !== 'failover')
+    reject(`--pace must be "adaptive", "brief" or "failover", not "${pace}"`);
   if (setting.faults.schedule !== undefined) reject('--schedule fixes the times of all faults; omit --pace');
+  if (pace === 'failover') await checkFailoverPace(input, setting);
   return { ...(await simulatorOptions(input, setting)), pace };
+}
+
+async function checkFailoverPace({ triggers = [] }: SearchOptions, setting: Setting): Promise<void> {
+  const { catalog, faults, target } = setting;
+  if (target.kind !== 'env' && !(isServer(target) && reportsLeader(target)))
+    reject('--pace failover needs a target that declares its leader; see docs/reference/clusters.md');
+  if (triggers.length > 0 || faults.quiet !== undefined)
+    reject('--pace failover injects one fault; omit --trigger, --fault-free-period and --rotate');
+  const found = await Promise.all(faults.nemeses.map((name) => catalog.find('nemesis', name)));
+  if (deposingNemeses(found.map(({ plugin }) => plugin)).length === 0)
+    reject(`--pace failover needs a fault to hold; add one of ${DEPOSING_KINDS.join(', ')} to --nemesis`);
 }
 
 async function simulatorOptions(input: SearchOptions, setting: Setting): Promise<SearchOptions> {

@@ -1,5 +1,6 @@
-/** The warnings and kept bounds of a suite's cells. Each line names the cell that its figures belong to. */
+/** The warnings, kept bounds and failovers of a suite's cells. Each line names the cell of its figures. */
 
+import { failoverText } from '../../core/failover/summary.ts';
 import { keptBoundsText } from '../../core/liveness/declared-bounds.ts';
 import { type Warning, warning, warningKey } from '../../core/warnings/warning.ts';
 import type { CellOutcome } from '../../views/suite.ts';
@@ -28,6 +29,12 @@ export function cellWarnings(
     const cases = byCell.size - listed.length;
     return cases === 0 ? listed : [...listed, warning('in-more-cases', { subject: first.code, cases })];
   });
+}
+
+export function cellFailoverLines(cells: readonly CellOutcome[]): string[] {
+  return cells.flatMap(({ id, failoverSummary }) =>
+    failoverSummary ? `${cellName(id)}: ${failoverText(failoverSummary)}` : [],
+  );
 }
 
 export function keptBoundLines(cells: readonly CellOutcome[]): string[] {

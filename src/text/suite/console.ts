@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { failoverText, mergedFailoverNotes } from '../../core/failover/summary.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
@@ -80,9 +81,16 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     '',
     ...matrixLines(cells, paint),
     ...keptBoundLines(cells).map((line) => `  ${line}`),
+    ...failoverLines(cells),
     ...neverRanLines(outcome),
     ...(page === null ? [] : [labelled('page', quoted(displayPath(page)))]),
   ];
+}
+
+/** One line for all cells. The Markdown summary and the JSON have each cell's own. */
+function failoverLines(cells: readonly CellOutcome[]): string[] {
+  const { failoverSummary } = mergedFailoverNotes(cells);
+  return failoverSummary === undefined ? [] : [`  ${failoverText(failoverSummary)}`];
 }
 
 function neverRanLines({ coverage }: SuiteOutcome): string[] {

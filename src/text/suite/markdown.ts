@@ -29,7 +29,7 @@ import {
 import { markOf, slowRecoveryParts } from '../results/markdown.ts';
 import { fenced, inert } from '../results/markdown-text.ts';
 import { qualifiedVerdict } from '../warnings.ts';
-import { keptBoundLines } from './cell-warnings.ts';
+import { cellFailoverLines, keptBoundLines } from './cell-warnings.ts';
 import { changeText, goneText, headlineOf, historyOf, sumOf, titleOf } from './summary.ts';
 
 /** A longer reproduction is not embedded. */
@@ -57,6 +57,7 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
       warningsBesideSlowRecovery(outcome).map(({ message }) => message),
     ),
     ...section('Bounds that were kept', keptBoundLines(ownCells(outcome))),
+    ...section('Failovers', cellFailoverLines(ownCells(outcome))),
     ...listed(failures, (failure) => [
       `#### ${headingOf(failure)}: ${inert(titleOf(failure))}`,
       ...details(failure, outcome),

@@ -9,6 +9,7 @@ import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import {
   type ConclusionInput,
+  type Election,
   type Fact,
   type FaultSummary,
   fieldsOf,
@@ -46,9 +47,7 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
     case 'no-fault':
       return fact.isWholeRun ? 'the failure needs no fault' : 'the failure came before the first fault';
     case 'election':
-      return fact.rival === undefined
-        ? `${fact.node} was elected leader ${when}`
-        : `${fact.node} was elected leader ${when} while ${fact.rival} stayed leader too`;
+      return electionText(fact, when);
     case 'operation':
       return completionText(fact, when, input);
     case 'overlap':
@@ -92,10 +91,16 @@ function isUnrelated(fact: Fact, previous: Fact | undefined, { history, anomaly 
 function whenText(fact: Fact, previous: Fact | undefined): string {
   if (fact.kind === 'fault' && fact.isTimeBound) return `by ${moment(fact.atMs)}`;
   // After a fault that has a duration, "later" could refer to its start or to its end.
-  const isInstant = previous?.kind === 'operation' || previous?.kind === 'election';
+  const isInstant = previous?.kind === 'operation' || (previous?.kind === 'election' && !previous.isObserved);
   const gapMs = isInstant ? fact.atMs - previous.atMs : Infinity;
   if (gapMs >= SOON_MS) return `at ${moment(fact.atMs)}`;
   return gapMs < SAME_MOMENT_MS ? 'at that moment' : `${duration(gapMs)} later`;
+}
+
+function electionText({ node, rival, isObserved, atMs }: Election, when: string): string {
+  if (!isObserved)
+    return `${node} was elected leader ${when}${rival ? ` while ${rival} stayed leader too` : ''}`;
+  return `${node} had become leader by ${moment(atMs)}${rival ? ` while ${rival} still claimed to lead` : ''}`;
 }
 
 function summaryText({ records, areNecessary }: FaultSummary): string {

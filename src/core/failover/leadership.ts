@@ -1,0 +1,62 @@
+/** The periods in which a node claimed to lead. */
+import { parseRoleEvent } from '../log-event.ts';
+import type { LogLine } from '../log-line.ts';
+import type { NodeId } from '../node.ts';
+import { NS_PER_MS } from '../time.ts';
+
+/** The times are those at which the claim was first seen, and first no longer seen. */
+export interface LeaderPeriod {
+  readonly node: NodeId;
+  readonly fromMs: number;
+  /** Null if the node still led at the end of the run. */
+  readonly untilMs: number | null;
+  /** Set if the nodes run several groups, each with its own leader. */
+  readonly group?: string;
+}
+
+export interface RoleChange {
+  readonly node: NodeId;
+  readonly timeNs: number;
+  readonly leads: boolean;
+  readonly group?: string;
+}
+
+/** Collects leaderships from changes of role. */
+export class LeadershipLog {
+  /** In the order of their starts. */
+  readonly #periods: LeaderPeriod[] = [];
+  /** The index of the open period, by group and node. */
+  readonly #open = new Map<string, number>();
+
+  add({ node, timeNs, leads, group = '' }: RoleChange): void {
+    const key = JSON.stringify([group, node]);
+    const [index, atMs] = [this.#open.get(key), timeNs / NS_PER_MS];
+    if (leads && index === undefined) {
+      this.#open.set(key, this.#periods.length);
+      this.#periods.push({ node, fromMs: atMs, untilMs: null, ...(group !== '' && { group }) });
+    } else if (!leads && index !== undefined) {
+      this.#periods[index] = { ...this.#periods[index]!, untilMs: atMs };
+      this.#open.delete(key);
+    }
+  }
+
+  /** Takes any line, and reads the role events of `Env` programs. */
+  addLine({ node, timeNs, text }: LogLine): void {
+    const event = parseRoleEvent(text);
+    if (event !== undefined) this.add({ node, timeNs, leads: event.role === 'leader', group: event.group });
+  }
+
+  /** The leaderships up to the run's end. Later changes only tear the run down. */
+  before(endMs: number): LeaderPeriod[] {
+    return this.#periods
+      .filter(({ fromMs }) => fromMs < endMs)
+      .map((each) => ((each.untilMs ?? 0) >= endMs ? { ...each, untilMs: null } : each));
+  }
+}
+
+/** The leaderships that the role events in these lines show. */
+export function loggedLeaderships(logs: readonly LogLine[]): LeaderPeriod[] {
+  const log = new LeadershipLog();
+  for (const line of logs) log.addLine(line);
+  return log.before(Infinity);
+}
