@@ -13,12 +13,14 @@ const PRECONDITIONS: Readonly<Record<NonNullable<Recipe['requires']>, string>> =
   dependencies: 'dependencies (nodes that another node calls)',
   stores: 'stores (nodes that hold data)',
   workers: 'workers (nodes that call a dependency, but get no requests)',
+  leader: 'a leader (see docs/reference/clusters.md)',
   rareCalls: 'a rename, truncation or removal of a file that earlier seeds seldom reached',
   removable: 'members that can leave (three or more, and a declared "leave")',
   tasks: 'maintenance tasks (a declared "maintenance")',
 };
 
 const DECISIONS: Readonly<Record<keyof OpenOptions, string>> = {
+  depositions: 'the faults on the leader',
   faults: 'the faults',
   victims: 'the victims of faults',
   steps: 'the faults or their timing',
@@ -27,6 +29,10 @@ const DECISIONS: Readonly<Record<keyof OpenOptions, string>> = {
   recovery: 'the recovery period',
 };
 
+function hasAny(requires: NonNullable<Recipe['requires']>, facts: SystemFacts): boolean {
+  return requires === 'leader' ? facts.hasLeader === true : Boolean(facts[requires]?.length);
+}
+
 /** Undefined if the recipe applies. */
 export function whyInapplicable(
   { requires, decides, envWeight }: Recipe,
@@ -34,7 +40,7 @@ export function whyInapplicable(
   facts: SystemFacts | undefined,
 ): string | undefined {
   if (facts === undefined && envWeight === undefined) return 'it is only for servers';
-  if (facts !== undefined && requires !== undefined && !facts[requires]?.length)
+  if (facts !== undefined && requires !== undefined && !hasAny(requires, facts))
     return `it needs ${PRECONDITIONS[requires]}, and the soak has seen none`;
   const given = new Set(decides.filter((each) => !open[each]).map((each) => DECISIONS[each]));
   return given.size === 0 ? undefined : `your options or the target decide ${[...given].join(' and ')}`;

@@ -1,5 +1,7 @@
 /** Which decisions the user has left to the search. No recipe overrides an option that the user has given. */
+import { isFaultOfKind } from '../../core/faults/fault-kind.ts';
 import { STEP_NEMESIS } from '../../core/faults/protocol-step.ts';
+import { DEPOSING_KINDS } from '../../run/held-fault.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 
@@ -8,6 +10,8 @@ export interface OpenOptions {
   readonly faults: boolean;
   /** The search may aim the faults, even if the user has named the nemeses. */
   readonly victims: boolean;
+  /** The search may aim a fault at the leader, and one of the nemeses can depose it. */
+  readonly depositions: boolean;
   /** The search may choose step faults and their timing. */
   readonly steps: boolean;
   /** The search may decide when the faults of other nemeses begin and end. */
@@ -22,6 +26,10 @@ export function areOpen(...options: readonly unknown[]): boolean {
   return options.every((given) => given === undefined);
 }
 
+function mayDepose(nemesis: string): boolean {
+  return nemesis === 'all' || isFaultOfKind({ nemesis }, ...DEPOSING_KINDS);
+}
+
 export function openOptions(input: ScenarioInput, target: LoadedTarget): OpenOptions {
   const { nemeses, triggers, schedule, quiet, rotates } = input;
   const isUnscheduled = !traitsOf(target).hasOwnPace && areOpen(schedule, quiet, rotates);
@@ -32,6 +40,7 @@ export function openOptions(input: ScenarioInput, target: LoadedTarget): OpenOpt
   return {
     faults,
     victims,
+    depositions: victims && (nemeses?.some(mayDepose) ?? true),
     steps: isPaceOpen && (faults || named === STEP_NEMESIS),
     timing: isPaceOpen && named !== STEP_NEMESIS && named !== '' && named !== 'none',
     load: isUnscheduled && areOpen(input.rate, input.timeLimitS),

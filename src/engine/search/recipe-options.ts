@@ -6,6 +6,7 @@ import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { STEP_NEMESIS } from '../../core/faults/protocol-step.ts';
 import type { NodeId } from '../../core/node.ts';
 import { hitsDisks, isCrashPoint, ofKind } from '../../run/adaptive/kinds.ts';
+import { deposingNemeses } from '../../run/held-fault.ts';
 import { inTurn } from './in-turn.ts';
 import { adaptiveNemeses, cutNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
 import type { RareCall } from './rare-calls.ts';
@@ -208,6 +209,13 @@ export function crashAtRareCall({ facts, round }: Draw): SeedOptions {
     nemesisTargets: [step, ...namedVictims(stores, dependencies)],
     nemesisOptions: { occurrence: 1, ...(round < rareCalls.length && RIGHT_AFTER) },
   };
+}
+
+/** The first seed isolates the leader if it can. Later ones take the other faults in turn. */
+export function heldFault({ possible, round }: Draw): SeedOptions {
+  const deposing = deposingNemeses(possible);
+  const nemeses = [deposing[round % deposing.length]!.name];
+  return { ...CLIENTS, pace: 'failover', nemeses, nemesisTargets: [] };
 }
 
 export function adaptiveFaults(...core: readonly FaultKind[]): Recipe['options'] {

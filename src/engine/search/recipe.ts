@@ -25,6 +25,10 @@ export interface SystemFacts extends Topology, OperatorFacts {
   readonly servesLate: boolean;
   /** Set if the system served its first write only this long after it was ready. */
   readonly warmUpS?: number;
+  /** The target has several nodes, and reports which of them leads. */
+  readonly hasLeader?: true;
+  /** Set once a held fault has shown how long a failover takes. */
+  readonly failoverS?: number;
 }
 
 export type Load = Required<Pick<ScenarioInput, 'rate' | 'timeLimitS'>> &
@@ -85,6 +89,7 @@ export interface Recipe {
     | 'stores'
     | 'workers'
     | 'rareCalls'
+    | 'leader'
     | 'removable'
     | 'tasks';
   /** A real deployment runs the recipe only if it has all of these. None has triggers or branches. */
@@ -92,7 +97,7 @@ export interface Recipe {
   /** The recipe runs only if the user has left these decisions open. */
   readonly decides: readonly (keyof OpenOptions)[];
   /** The recipe also runs if the user has given this pace. `random` stands for any other given timing. */
-  readonly servesPace?: 'brief' | 'adaptive' | 'random';
+  readonly servesPace?: 'brief' | 'adaptive' | 'failover' | 'random';
   /** The recipe begins with the first load, and then takes them all in turn. */
   readonly loads: readonly Load[];
   /** The load itself is the test, so it is neither capped nor stretched, and only clients can send it. */

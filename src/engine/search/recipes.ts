@@ -6,6 +6,7 @@
  * explains any read. Most recipes therefore have only related kinds of faults.
  */
 import { BURST } from '../../core/burst.ts';
+import { HOLD_S_MAX } from '../../run/held-fault.ts';
 import { OPERATOR_RECIPES } from './operator-recipes.ts';
 import type { Load, Recipe } from './recipe.ts';
 import {
@@ -20,6 +21,7 @@ import {
   dependencyFault,
   dependencyOutage,
   dependencyRestarts,
+  heldFault,
   lightLoad,
   longFaults,
   longStalls,
@@ -28,7 +30,7 @@ import {
   stepFaults,
 } from './recipe-options.ts';
 
-/** The interval is about the time in which systems fail over. The pace adapts if they need less. */
+/** The interval is about the time in which systems fail over. It is scaled if they need longer. */
 const FAILOVER_LOADS: readonly Load[] = [
   { rate: 30, timeLimitS: 25, nemesisIntervalS: 1 },
   { rate: 20, timeLimitS: 40, nemesisIntervalS: 1 },
@@ -72,6 +74,22 @@ export const BURST_RECIPE: Recipe = {
   options: burst,
 };
 
+/** The first recipe with faults, because its result sets the pace of the others. See `failover-time.ts`. */
+export const FAILOVER_RECIPE: Recipe = {
+  name: 'failover',
+  summary: 'One partition, kill or pause of the leader, held until another node serves',
+  finds: 'Writes that a failover loses',
+  requires: 'leader',
+  needs: ['process.kill'],
+  decides: ['depositions', 'timing'],
+  servesPace: 'failover',
+  // The seed ends soon after the failover, so only a system that has none reaches the time limit.
+  loads: [{ rate: 20, timeLimitS: HOLD_S_MAX }],
+  weight: 10,
+  cost: 0.5,
+  options: heldFault,
+};
+
 /** The search itself makes the seeds of this recipe, from its corpus. */
 export const BRANCH_RECIPE: Recipe = {
   name: 'branch',
@@ -88,6 +106,7 @@ export const BRANCH_RECIPE: Recipe = {
 
 export const RECIPES: readonly Recipe[] = [
   BURST_RECIPE,
+  FAILOVER_RECIPE,
   {
     name: 'light-load',
     summary: 'No faults',

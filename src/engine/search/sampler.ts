@@ -9,10 +9,11 @@ import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { checkersOf } from '../../run/checkers.ts';
 import { rivalOf, supportedNemeses } from '../../run/resolve/resolve-faults.ts';
 import { canTrigger } from '../../run/resolve/resolve-search.ts';
-import { defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
+import { DEFAULTS, defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
 import { isServer, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { withGuidedDraws, withSampledDraws } from '../../target/resolve-settings.ts';
 import { ALL, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
+import { scaledLoad, scaledRecoveryS } from './failover-time.ts';
 import { inTurn } from './in-turn.ts';
 import { mixNemeses } from './nemesis-mix.ts';
 import { areOpen, openOptions } from './open-options.ts';
@@ -83,6 +84,7 @@ export async function sampleScenario(
     {
       ...(workload === TEST_COMMANDS ? forCommands(defaults) : defaults),
       ...(input.rate === undefined && !recipe.hasExactLoad && { fitsRate: true }),
+      ...(!recipe.isFaultFree && recoveryAfterFailover(draw, subject)),
       ...warmUpDelay(draw.facts, { ...defaults, ...input }),
       ...input,
       settings: isReal ? withSampledDraws(target, { given, workload, seed }) : given,
@@ -108,7 +110,7 @@ function workloadInTurn({ recipe, count, turn }: Choice, workloads: readonly str
 
 function loadInTurn(
   recipe: Recipe,
-  { round, turn, misses }: Pick<Draw, 'round' | 'turn' | 'misses'>,
+  { round, turn, misses, facts }: Choice & Pick<Draw, 'round'>,
   subject: Subject,
 ): Load {
   const [first = DEFAULT_LOAD] = recipe.loads;
@@ -117,7 +119,8 @@ function loadInTurn(
   const listed =
     round === 0 || affordable.length === 0 ? first : inTurn(affordable, turn, `${recipe.name} load`);
   const { isReal, target, input } = subject;
-  const adapted = isReal ? realTimeLoad(listed, isServer(target)) : listed;
+  const scaled = recipe.requires === 'replicas' ? scaledLoad(listed, facts?.failoverS ?? 0) : listed;
+  const adapted = isReal ? realTimeLoad(scaled, isServer(target)) : scaled;
   const isCondensed = isReal && target.kind === 'env' && openOptions(input, target).load;
   const load = isCondensed ? condensedLoad(adapted) : adapted;
   const stretchedS = Math.min(
@@ -153,6 +156,13 @@ function fittedToTarget(
     // The recipe may name any node that earlier seeds have had.
     ...(facts.dependencies.length > 0 && { nodes: target.nodeCount }),
   };
+}
+
+/** Any fault may depose the leader. A declared bound on the recovery sets the period by itself. */
+function recoveryAfterFailover({ facts, open }: Draw, { input, target }: Subject): Partial<ScenarioInput> {
+  const recoveryS = scaledRecoveryS(facts.failoverS ?? 0);
+  const isOpen = open.recovery && areOpen(input.recoverWithinS, target.recoverWithinS);
+  return isOpen && recoveryS > DEFAULTS.recoveryS ? { recoveryS } : {};
 }
 
 function warmUpDelay({ warmUpS = 0 }: SystemFacts, input: Partial<ScenarioInput>): Partial<ScenarioInput> {

@@ -11,6 +11,8 @@
  * 3. The `Ledger` gives each further seed to the recipe that is furthest behind its share of the cost.
  * 4. `sampler.ts` turns the recipe and the seed into a scenario.
  *
+ * If the target reports a leader, the first seed with faults measures its failover (`failover-time.ts`).
+ *
  * Some seeds are *branches*. A branch repeats an earlier run up to a rare state, which the `Corpus` selects,
  * and continues from there with new random choices.
  */
@@ -41,6 +43,7 @@ import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL } from '../seeds/swarm.ts';
 import { applicableRecipes, whyInapplicable } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
+import { FailoverTime } from './failover-time.ts';
 import { Ledger } from './ledger.ts';
 import { openOptions } from './open-options.ts';
 import { operatorFacts } from './operator-recipes.ts';
@@ -48,7 +51,7 @@ import { RareCalls } from './rare-calls.ts';
 import { canShorten, expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
 import type { Recipe, SystemFacts } from './recipe.ts';
 import { recipeName } from './recipe-name.ts';
-import { BRANCH_RECIPE, BURST_RECIPE, recipeNamed } from './recipes.ts';
+import { BRANCH_RECIPE, BURST_RECIPE, FAILOVER_RECIPE, recipeNamed } from './recipes.ts';
 import { assumedTopology, type DeclaredNodes, mergedFacts, observedTopology } from './topology.ts';
 import { WarmUp } from './warm-up.ts';
 
@@ -83,6 +86,7 @@ export class Search {
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
   readonly #warmUp = new WarmUp();
+  readonly #failover = new FailoverTime();
   /** By workload, for those with a valid burst. Null once a burst has done what it is for. */
   readonly #burstMisses = new Map<string, MissedPurpose | null>();
   #nodeFacts: readonly NodeFacts[] = [];
@@ -124,7 +128,13 @@ export class Search {
   /** Whether the seed at this position must wait for the outcomes of all seeds before it. */
   needsAllOutcomes(index: number): boolean {
     if (this.lacksTopology && index <= PROBES_MAX) return true;
+    if (this.#failover.isAwaited(this.#failoverAttemptsMax)) return true;
     return this.#warmUp.isUnknown && index <= WARM_UP_PROBES_MAX;
+  }
+
+  /** If a partition has not deposed a declared leader, a kill gets its turn, or the soak would be unknown. */
+  get #failoverAttemptsMax(): number {
+    return clusterOf(this.#target)?.leader !== undefined && this.#input.nemeses === undefined ? 2 : 1;
   }
 
   get summary(): SearchSummary {
@@ -157,6 +167,7 @@ export class Search {
   next(seed: number): SeedSpec {
     const recipe = this.#dueRecipe();
     const count = this.#ledger.start(recipe);
+    if (recipe === FAILOVER_RECIPE) this.#failover.start();
     if (recipe === BRANCH_RECIPE) {
       const { scenario, atNs } = this.#corpus.select(new KeyedRandom(seed, 'branch').at(0))!;
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
@@ -181,6 +192,7 @@ export class Search {
 
   learn(spec: SeedSpec, outcome: SeedOutcome): void {
     const name = recipeName(spec);
+    if (name === FAILOVER_RECIPE.name) this.#failover.finish('error' in outcome ? undefined : outcome.result);
     if ('error' in outcome || name === undefined) return;
     const { result, states = [] } = outcome;
     const recipe = recipeNamed(name);
@@ -221,12 +233,16 @@ export class Search {
     const topology = this.#observed ?? assumedTopology(this.#declared);
     const warmUp = this.#warmUp.seconds > 0 && { warmUpS: this.#warmUp.seconds };
     const operator = operatorFacts(this.#target, this.#input.nodes ?? this.#target.nodeCount);
+    const hasLeader = this.#declared.reportsLeader && this.#declared.nodes.length > 1;
+    const { seconds: failoverS } = this.#failover;
     return {
       ...topology,
       ...operator,
       rareCalls: this.#rareCalls.list(),
       servesLate: this.#servesLate,
       ...warmUp,
+      ...(hasLeader && { hasLeader }),
+      ...(failoverS !== undefined && { failoverS }),
     };
   }
 
@@ -290,6 +306,8 @@ export class Search {
     const hasRoom = this.#roundCount > burstRounds + 1;
     const isBurstDue = weights.has(BURST_RECIPE) && this.#ledger.rounds(BURST_RECIPE) < burstRounds;
     if (isBurstDue && hasRoom) return BURST_RECIPE;
+    if (weights.has(FAILOVER_RECIPE) && this.#failover.isDue(this.#failoverAttemptsMax))
+      return FAILOVER_RECIPE;
     // The user has named the recipes in order to try them, so none repeats before all have run.
     const untried = this.#selected ? [...weights].filter(([recipe]) => this.#ledger.rounds(recipe) < 1) : [];
     return this.#ledger.due(untried.length > 0 ? new Map(untried) : weights);
