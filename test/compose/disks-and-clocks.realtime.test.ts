@@ -109,10 +109,10 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
           volumes: { data: null, kept: { external: true, name } },
         },
         `
-        - { at: 0.1, fault: disk-corrupt, on: [db, flip], for: 0.1 }
+        - { at: 0.1, fault: disk-corrupt, on: [db, flip], for: 0.1, file: ./tab* }
         - { at: 0.3, fault: lost-disk, on: [db], for: 0.1 }`,
       );
-      expect(evidenceOf(user, 'corrupt-disk')[0].bytesDamaged).toBeGreaterThan(0);
+      expect(evidenceOf(user, 'corrupt-disk')[0].damaged.db.file).toBe('table');
       expect(evidenceOf(user, 'lose-disk')[0].filesRemoved).toBe(3);
       expect(observations(user).slice(-2)).toEqual(['its shared file', 'start with nothing']);
     } finally {

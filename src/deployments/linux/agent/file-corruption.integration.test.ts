@@ -11,6 +11,7 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
@@ -102,6 +103,12 @@ describe('corruption of files at rest', () => {
     write(0, [1, 2, 3]);
     write(0, [4]);
     expect(sectorsHit('truncate')).toEqual(new Set([1]));
+  });
+
+  it('does not take a change of attributes for a rename', () => {
+    write(0, [1, 2, 3]);
+    utimesSync(file, 0, 0);
+    expect(corruption.damage({ damage: 'truncate' })).toHaveProperty('reason');
   });
 
   it('a lost write reverts a sector to its content before the load', async () => {

@@ -26,22 +26,20 @@ export class WatchedFile implements FileContent {
   path: string;
   stats: BigIntStats;
   digests: Digests;
+  /** It was renamed after its last write, which shows that it was written aside and then published. */
+  isSealed: boolean;
   /** The sectors of the latest change, if one has been observed. */
   #lastSectors: ReadonlySet<number> | undefined;
 
   constructor(path: string, stats: BigIntStats) {
     this.path = path;
     this.stats = stats;
+    this.isSealed = stats.ctimeNs > stats.mtimeNs;
     this.digests = digestsOf(this);
   }
 
   get size(): number {
     return Number(this.stats.size);
-  }
-
-  /** It was renamed after its last write, which shows that it was written aside and then published. */
-  get isSealed(): boolean {
-    return this.stats.ctimeNs > this.stats.mtimeNs;
   }
 
   read(offset: number, target: Uint8Array): number {
@@ -56,6 +54,8 @@ export class WatchedFile implements FileContent {
   /** `isForced` also finds the writes that have left no new timestamp, such as those through `mmap`. */
   sample(path: string, stats: BigIntStats, isForced: boolean): void {
     const isTouched = stats.ctimeNs !== this.stats.ctimeNs || stats.size !== this.stats.size;
+    // A `chown`, as in many entry points, leaves the same timestamps as a rename.
+    this.isSealed = stats.ctimeNs > stats.mtimeNs && (this.isSealed || path !== this.path);
     [this.path, this.stats] = [path, stats];
     if (!isTouched && !isForced) return;
     const [before, now] = [this.digests, digestsOf(this)];
