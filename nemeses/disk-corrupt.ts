@@ -15,6 +15,7 @@ import {
   type DiskDamage,
   type Effect,
   type Generator,
+  type GeneratorEvent,
   healAll,
   type MaybePromise,
   minorityOf,
@@ -59,7 +60,11 @@ class Corruptions implements Generator {
   readonly #faulty: readonly NodeId[];
   readonly #unrepaired: readonly NodeId[];
 
-  constructor(options: NemesisOptions, faulty: readonly NodeId[] = [], unrepaired: readonly NodeId[] = []) {
+  constructor(
+    options: NemesisOptions,
+    faulty: readonly NodeId[] = [...(options.faultyNodes ?? [])],
+    unrepaired: readonly NodeId[] = [],
+  ) {
     this.#options = options;
     this.#faulty = faulty;
     this.#unrepaired = unrepaired;
@@ -83,7 +88,9 @@ class Corruptions implements Generator {
     return nextOpThen({ f: BEGIN, value }, context, next);
   }
 
-  update(): Generator {
+  update(_: Context, { op }: GeneratorEvent): Generator {
+    if (op.process === 'nemesis' && op.f === BEGIN)
+      for (const node of (op.value as CorruptionValue).nodes) this.#options.faultyNodes?.add(node);
     return this;
   }
 

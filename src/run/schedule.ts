@@ -249,12 +249,14 @@ function faultsOfRound(
     (each) =>
       (!adaptive.includes(each) || isDistortion(each)) && !(areReplaced && triggerable.includes(each)),
   );
+  const faultyNodes = regular.map(() => new Set<string>());
   // Staggered starts: otherwise every run would open with the same burst of simultaneous faults.
   const faultsFrom = (fromNs: number): GeneratorLike[] =>
     regular.map((each, i) => {
       const firstNs = fromNs + Math.round(intervalNs * (1 + i / nemeses.length));
       const slowed = activity !== undefined && { intervalMs: ADAPTIVE_SLOWDOWN * intervalMs };
-      return between({ beginNs: firstNs, endNs }, each.generator({ ...optionsOf(each), ...slowed }));
+      const options = { ...optionsOf(each), ...slowed, faultyNodes: faultyNodes[i]! };
+      return between({ beginNs: firstNs, endNs }, each.generator(options));
     });
   const faults =
     service === undefined || !needsOutageLimit(regular)

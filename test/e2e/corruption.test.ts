@@ -1,10 +1,12 @@
 /** Aimed corruption, and misdirected and lost writes, in simulated runs. */
 
 import { expect, it } from 'vitest';
+import diskCorrupt from '../../nemeses/disk-corrupt.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { swarm } from '../../src/engine/seeds/swarm.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
+import { draw } from '../contract/draws.ts';
 
 const catalog = new Catalog();
 const KINDS = ['misdirected-write', 'lost-write'];
@@ -34,6 +36,15 @@ it('a pattern that matches no file leaves the verdict unknown, and the reason li
   expect(valid).toBe('unknown');
   expect(reasons.join()).toMatch(/no file matches "\*\.blk"; the files are \w/);
   expect(faults.at(-1).evidence.isAimMissed).toBe(true);
+});
+
+it('a generator that starts over keeps to the minority of its predecessors', () => {
+  const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, state: 'up', role: 'unknown' }));
+  const options = { intervalMs: 1000, targets: [], faultyNodes: new Set() };
+  const ops = Array.from({ length: 20 }, (_, seed) =>
+    draw(diskCorrupt.generator(options), { seed, count: 2, view: () => nodes }),
+  ).flatMap(({ ops }) => ops);
+  expect(new Set(ops.flatMap(({ value }) => value.nodes)).size).toBe(1);
 });
 
 it('misdirected and lost writes are injected only if named, also in a soak', async () => {

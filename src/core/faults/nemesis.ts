@@ -39,6 +39,11 @@ export interface NemesisOptions {
   readonly isMakeUp?: boolean;
   /** The fault is a line of a schedule, so no make-up fault follows if it is too small to count. */
   readonly isScheduled?: boolean;
+  /**
+   * A generator starts over when an outage has ended its faults early. It may record here the nodes to which
+   * it has done lasting harm, and its successor gets the same set.
+   */
+  readonly faultyNodes?: Set<NodeId>;
 }
 
 /** What an operator may do to a declared cluster. */
