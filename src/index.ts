@@ -224,6 +224,7 @@ export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-pr
 export { MinHeap } from './core/min-heap.ts';
 export { unknownName } from './core/nearest.ts';
 export type { NodeId } from './core/node.ts';
+export type { ClusterServers, ExecResult } from './core/node-exec.ts';
 export { restartExited, startEnded, unexcused } from './core/node-exits.ts';
 export { type Plan, type PlanOp, planGenerator, planOf } from './core/plan.ts';
 export {

@@ -16,6 +16,7 @@ import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
+import type { ClusterServers } from './node-exec.ts';
 import type { Time } from './time.ts';
 import type { RecordedTraffic } from './traffic.ts';
 import type { Checker } from './verdict/checker.ts';
@@ -463,6 +464,8 @@ export interface Cluster extends SeparateEvidence {
   readonly time: Time;
   readonly view: ClusterView;
   readonly faults: Faults;
+  /** The addresses of the nodes, and commands on them. Set if the nodes are servers. */
+  readonly servers?: ClusterServers | undefined;
   /** A new client for one process, initially connected to `node`. */
   client(process: number, node: NodeId): Client;
   /**

@@ -1,5 +1,5 @@
 /**
- * A result that needs the cluster to keep running. A promise would not work, because virtual time stands
- * still until it settles; the caller passes a callback instead.
+ * A result that needs the cluster to keep running. It takes a callback, which a simulator can call within
+ * an event. A nemesis can also await those that its `cluster.faults` return.
  */
 export type Eventual<T> = (done: (value: T) => void) => void;

@@ -9,6 +9,7 @@ import type { Cluster } from './cluster.ts';
 import { NEMESIS_THREAD, type ThreadId } from './context.ts';
 import { FaultlineError, isDefinite, messageOf } from './errors.ts';
 import type { Nemesis } from './faults/nemesis.ts';
+import type { NemesisError } from './faults/nemesis-error.ts';
 import { triggerOf } from './faults/trigger.ts';
 import { restrictedView } from './faults/victims.ts';
 import type { GeneratorLike, PlannedOp } from './generator.ts';
@@ -25,7 +26,6 @@ import { OpenOp } from './interpreter/open-op.ts';
 import { Sleepers } from './interpreter/sleepers.ts';
 import { RunState, ThreadView } from './interpreter/thread-view.ts';
 import { checkCompletion, checkPlanned, checkTime, generatorThrew } from './interpreter/validation.ts';
-import { isPromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
 
@@ -60,6 +60,8 @@ const POLLING_NS_MAX = 60_000_000_000;
 const MESSAGE_CHARS_MAX = 400;
 
 export class Interpreter {
+  /** Set if a nemesis has thrown or hung, which stops the run. */
+  nemesisError: NemesisError | undefined;
   readonly #options: InterpreterOptions;
   readonly #state: RunState;
   readonly #context: ThreadView;
@@ -94,7 +96,11 @@ export class Interpreter {
     this.#clients = new ClientPool(options.cluster, this.#state.processes);
     const hasDisconnects = options.nemeses.some(({ needs }) => needs.includes('client.disconnect'));
     this.#disconnects = hasDisconnects ? new Disconnects(options.seed) : undefined;
-    this.#router = new NemesisRouter(options.cluster, options.nemeses, this.#disconnects);
+    const onError = (error: NemesisError): void => {
+      this.nemesisError ??= error;
+      this.stop();
+    };
+    this.#router = new NemesisRouter(options.cluster, options.nemeses, onError, this.#disconnects);
     this.#generator = lift(options.generator);
   }
 
@@ -156,11 +162,13 @@ export class Interpreter {
       this.#complete(open, { type: 'info', error: 'timeout' });
     }
     this.#disconnectDue(nowNs);
+    this.#router.checkDeadline();
     const nextOpNs = this.#beginDue();
     const isBusy = this.#openCount > 0 || this.#sleepers.count > 0;
     if (this.#generator === null && !isBusy) this.#finish();
     const disconnectNs = this.#disconnects?.firstNs() ?? Infinity;
-    return Math.min(nextOpNs, this.#deadlines.firstNs(), this.#sleepers.firstNs(), disconnectNs);
+    const deadlineNs = Math.min(this.#deadlines.firstNs(), this.#router.deadlineNs);
+    return Math.min(nextOpNs, deadlineNs, this.#sleepers.firstNs(), disconnectNs);
   }
 
   #disconnectDue(nowNs: number): void {
@@ -316,8 +324,7 @@ export class Interpreter {
   #invokeNemesis(open: OpenOp): void {
     const completion = this.#router.invoke(open.op);
     if (typeof completion === 'function') completion((settled) => this.#onDone(open, settled));
-    else if (!isPromise(completion)) this.#complete(open, completion);
-    else this.#options.cluster.time.hold(completion.then((settled) => this.#onDone(open, settled)));
+    else this.#complete(open, completion);
   }
 
   /** Called from inside a client's code, which might swallow an error thrown here. */

@@ -15,3 +15,16 @@ export interface ExecResult {
  * is down, except in a container of a Compose project. A program that does not exist has the exit code 127.
  */
 export type NodeExec = (node: NodeId, argv: readonly string[], stop: AbortSignal) => Promise<ExecResult>;
+
+/** The nodes of a server target or a Compose project, for a nemesis. */
+export interface ClusterServers {
+  /** Where the nemesis and the other nodes reach this node. */
+  addressOf(node: NodeId): { readonly host: string; readonly ports: readonly number[] };
+  /**
+   * Runs a program without a shell, with the node's environment, working directory, user and network. The
+   * nemesis must list `node.exec` in its `needs`. The program is killed with its node, or after `timeoutMs`,
+   * by default 30 s. It waits while the node is paused, and also runs while the node is down, except in a
+   * Compose project. A program that does not exist has the exit code 127.
+   */
+  exec(node: NodeId, argv: readonly string[], options?: { readonly timeoutMs?: number }): Promise<ExecResult>;
+}

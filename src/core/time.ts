@@ -27,4 +27,23 @@ export interface Time {
   unguarded?<T>(work: () => T): T;
   /** Simulator only: runs `task` right after the current event, outside the simulation, so it may do I/O. */
   afterEvent?(task: () => void): void;
+  /** Simulator only: lets code outside the simulation await things in it. */
+  newTask?(owner: TaskOwner): VirtualTask;
+}
+
+export interface TaskOwner {
+  readonly name: string;
+  /** Begins a wait. The returned function ends it, and continues the owner with `code`. */
+  wait(): (code: () => void) => void;
+  /** The error that ends the run if the owner's code hangs as `predicate` says. */
+  errorFor(predicate: string): Error;
+}
+
+export interface VirtualTask {
+  /** Runs the owner's code, for which the global timers, clocks and `fetch` are simulated. */
+  enter<T>(code: () => T): T;
+  /** Runs faultline's code from within the owner's. */
+  leave<T>(code: () => T): T;
+  /** After the current event, runs `code` and the promise callbacks that it causes, and then `onIdle`. */
+  resume(code: () => void, onIdle: () => void): void;
 }

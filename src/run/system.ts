@@ -1,7 +1,9 @@
 /** A started cluster with its journal, and the ways in which any phase can end the run on it early. */
+import { describeUserError } from '../catalog/user-stack.ts';
 import type { Cluster } from '../core/cluster.ts';
 import { FaultlineError } from '../core/errors.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
+import { NemesisError } from '../core/faults/nemesis-error.ts';
 import { HangError, TOO_SLOW } from '../core/hang-error.ts';
 import { unexcused } from '../core/node-exits.ts';
 import { NodeFailure } from '../core/node-failure.ts';
@@ -34,6 +36,10 @@ export function endingNow({ cluster }: System, observed: readonly CheckResult[] 
 export function endingAfter(system: System, error: unknown): RunEnd {
   if (error instanceof FaultlineError && error.code === TOO_SLOW)
     return { incomplete: error.message, ...endingNow(system) };
+  if (error instanceof NemesisError) {
+    const thrown = error.cause === undefined ? '' : `: ${describeUserError(error.cause)}`;
+    return { incomplete: error.message + thrown, ...endingNow(system) };
+  }
   if (error instanceof FaultlineError && error.code === 'interrupted' && system.signal?.aborted)
     return endingNow(system);
   if (!(error instanceof NodeFailure)) throw error;

@@ -1,5 +1,6 @@
 /** Compose projects in the simulator, from an archive. Reading the file needs Compose, but no engine. */
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { COMMAND_RESULTS, COMMANDS } from '../deployments/own-nemesis.ts';
 import { nightly, sample } from '../tiers.ts';
 import {
   CAN_SIMULATE,
@@ -39,6 +40,16 @@ describe.runIf(CAN_SIMULATE)(withCompose('a simulated project'), () => {
       ]);
       expect((await lossy.runJson(run)).traceHash).toBe(first.traceHash);
     });
+  });
+
+  it('runs the commands of a nemesis in a container, unless that is down', async () => {
+    const user = project({ services: { store: { ...REDIS, expose: [6379] } }, options: { clients: SET } });
+    const { run } = await user.runJson(
+      `test compose.yaml ${SHORT} --rate 5 --nemesis ${COMMANDS} --no-report`,
+    );
+    const history = stored(user, run, 'history.jsonl').trim().split('\n').map(JSON.parse);
+    const { evidence } = history.findLast(({ f }) => f === 'inject').value.effect;
+    expect(evidence).toMatchObject({ ...COMMAND_RESULTS, down: { exitCode: null } });
   });
 
   it('runs pre_start steps in order, and gives a tmpfs its owner and mode', async () => {

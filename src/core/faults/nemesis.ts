@@ -162,6 +162,9 @@ export interface Nemesis {
   generator(options: NemesisOptions): GeneratorLike;
   /** Heals every fault that may still be active. Runs after each round of faults. */
   finalGenerator(options: NemesisOptions): GeneratorLike;
+  /** How long an operation may take on the run's clock, besides the faults that it awaits. Default: 120 s. */
+  readonly timeoutMs?: number;
+  /** If it throws an error of its own or does not finish, the run ends, and its verdict is unknown. */
   invoke(op: Invocation, cluster: Cluster, clients?: ClientFaults): MaybePromise<Effect> | Eventual<Effect>;
 }
 

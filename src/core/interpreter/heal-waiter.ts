@@ -6,28 +6,21 @@ import type { Nemesis } from '../faults/nemesis.ts';
 import type { PlannedOp } from '../generator.ts';
 import { History, type NewOp } from '../history/history.ts';
 import type { Completion } from '../history/op.ts';
-import { isPromise, type MaybePromise } from '../maybe-promise.ts';
-import type { Time } from '../time.ts';
 
 export class HealWaiter {
   /** The completion of the latest operation, while that is a heal which only waits for servers. */
   waitingHeal: Completion | undefined;
   readonly #recovery: Recovery;
-  readonly #time: Time;
   readonly #nemeses: readonly Nemesis[];
   /** The nemesis operations since no fault was active. */
   #ops: NewOp[] = [];
 
-  constructor(recovery: Recovery, time: Time, nemeses: readonly Nemesis[]) {
+  constructor(recovery: Recovery, nemeses: readonly Nemesis[]) {
     this.#recovery = recovery;
-    this.#time = time;
     this.#nemeses = nemeses;
   }
 
-  around(
-    op: PlannedOp,
-    perform: () => MaybePromise<Completion> | Eventual<Completion>,
-  ): Eventual<Completion> {
+  around(op: PlannedOp, perform: () => Completion | Eventual<Completion>): Eventual<Completion> {
     const isHeal = this.#nemeses.some(({ faults }) => faults.some(({ end }) => end === op.f));
     return (done) => {
       const event = { process: 'nemesis', f: op.f, timeNs: 0 } as const;
@@ -46,7 +39,6 @@ export class HealWaiter {
       else if (this.#isQuietAfter(opsWith({ type: 'info' }))) this.#recovery.beforeLastHeal?.();
       const result = perform();
       if (typeof result === 'function') result(finish);
-      else if (isPromise(result)) this.#time.hold(result.then(finish));
       else finish(result);
     };
   }

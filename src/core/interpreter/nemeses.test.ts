@@ -7,10 +7,9 @@ import { delay } from '../generators/delay.ts';
 import { repeat } from '../generators/repeat.ts';
 import { clients, nemesis as onNemesis } from '../generators/routing.ts';
 import { idleNemesis } from '../generators/testing.ts';
-import type { Invocation } from '../history/op.ts';
 import { Stage } from './testing/stage.ts';
 
-function nemesis(name: string, invoke: (op: Invocation) => ReturnType<Nemesis['invoke']>): Nemesis {
+function nemesis(name: string, invoke: Nemesis['invoke']): Nemesis {
   const faults = [{ begin: `start-${name}`, end: `stop-${name}` }];
   return { ...idleNemesis(), name, faults, invoke };
 }
@@ -42,14 +41,34 @@ describe('a nemesis', () => {
     ]);
   });
 
-  it('that throws, synchronously or not, has failed without effect', async () => {
-    const now = nemesis('cut', () => {
+  it.each([
+    ['throws', () => JSON.parse('{'), 'threw an error'],
+    ['rejects', () => Promise.reject(new Error('mistake')), 'threw an error'],
+    ['returns nothing', async () => {}, 'returned undefined; it must return { count, evidence }'],
+    [
+      'never calls back',
+      () => () => {},
+      'did not finish within 120 s; if it needs longer, set its timeoutMs',
+    ],
+  ])('that %s is blamed, and the run stops', async (_, invoke, predicate) => {
+    const stage = new Stage();
+    const interpreter = stage.interpreter(onNemesis(repeat(start)), { nemeses: [nemesis('cut', invoke)] });
+    interpreter.start();
+    await stage.time.runUntil(() => interpreter.finished);
+    expect(interpreter.nemesisError.message).toBe(
+      `the operation "start-cut" of the nemesis "cut" ${predicate}`,
+    );
+    expect([stage.history.length, stage.history.op(1).error]).toEqual([2, 'run-ended']);
+  });
+
+  it('whose fault throws, synchronously or not, has failed without effect', async () => {
+    const now = () => {
       throw new Error('no iptables');
-    });
-    const later = nemesis('cut', () => Promise.reject(new Error('no iptables')));
-    for (const broken of [now, later]) {
+    };
+    for (const cut of [now, () => Promise.reject(new Error('no iptables'))]) {
       const stage = new Stage();
-      await stage.run(onNemesis(start), { nemeses: [broken] });
+      stage.faults.net = { cut };
+      await stage.run(onNemesis(start), { nemeses: [nemesis('cut', (_, { faults }) => faults.net.cut([]))] });
       expect(stage.history.op(1)).toMatchObject({
         type: 'info',
         error: 'nemesis-failed',
@@ -58,7 +77,7 @@ describe('a nemesis', () => {
     }
   });
 
-  it('may be asynchronous: virtual time stops until it is done', async () => {
+  it('may be asynchronous: its promise callbacks take no virtual time', async () => {
     const slow = nemesis('cut', async () => {
       for (let i = 0; i < 5; i++) await Promise.resolve();
       return { count: 1, evidence: {} };
@@ -85,23 +104,15 @@ describe('a nemesis', () => {
     ]);
   });
 
-  it('has no timeout', async () => {
+  it('may wait for a fault for any time', async () => {
     const stage: Stage = new Stage();
-    const hours = new Promise<Effect>((resolve) => {
-      stage.time.after(3_600_000_000_000, () => resolve({ count: 1, evidence: {} }));
+    stage.faults.deploys = { stop: () => (done) => stage.time.after(3_600e9, () => done(effective())) };
+    await stage.run(onNemesis(start), {
+      nemeses: [nemesis('cut', (_, { faults }) => faults.deploys.stop())],
     });
-    // Time keeps running here, as in a real deployment.
-    stage.time.hold = () => {};
-    const interpreter = stage.interpreter(onNemesis(start), { nemeses: [nemesis('cut', () => hours)] });
-    interpreter.start();
-    for (let i = 0; i < 2; i++) stage.time.step();
-    await hours;
-    await Promise.resolve();
-    stage.time.step();
-    expect(interpreter.finished).toBe(true);
     expect(stage.events).toEqual([
       [0, 'nemesis', 'invoke'],
-      [3_600_000_000_000, 'nemesis', 'info'],
+      [3_600e9, 'nemesis', 'info'],
     ]);
   });
 

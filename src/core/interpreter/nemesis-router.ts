@@ -1,39 +1,45 @@
 /** Routes an operation to its nemesis. */
 import type { ClientFaults } from '../client.ts';
-import type { Cluster, Effect } from '../cluster.ts';
-import { FaultlineError, messageOf } from '../errors.ts';
+import type { Cluster } from '../cluster.ts';
+import { FaultlineError } from '../errors.ts';
 import type { Eventual } from '../eventual.ts';
 import type { Nemesis } from '../faults/nemesis.ts';
+import type { NemesisError } from '../faults/nemesis-error.ts';
 import type { PlannedOp } from '../generator.ts';
 import type { Completion } from '../history/op.ts';
-import { isPromise, type MaybePromise } from '../maybe-promise.ts';
 import { HealWaiter } from './heal-waiter.ts';
+import { NemesisHost } from './nemesis-host.ts';
 
 export class NemesisRouter {
-  readonly #cluster: Cluster;
   readonly #clients: ClientFaults | undefined;
-  readonly #byF = new Map<string, Nemesis>();
+  readonly #byF = new Map<string, NemesisHost>();
   readonly #heals: HealWaiter | undefined;
+  #latest: NemesisHost | undefined;
 
-  constructor(cluster: Cluster, nemeses: readonly Nemesis[], clients?: ClientFaults) {
-    this.#cluster = cluster;
+  constructor(
+    cluster: Cluster,
+    nemeses: readonly Nemesis[],
+    onError: (error: NemesisError) => void,
+    clients?: ClientFaults,
+  ) {
     this.#clients = clients;
-    this.#heals = cluster.recovery && new HealWaiter(cluster.recovery, cluster.time, nemeses);
+    this.#heals = cluster.recovery && new HealWaiter(cluster.recovery, nemeses);
     for (const nemesis of nemeses) {
+      const host = new NemesisHost(nemesis, cluster, onError);
       for (const { begin, end } of nemesis.faults) {
-        this.#add(begin, nemesis);
-        this.#add(end, nemesis);
+        this.#add(begin, host);
+        this.#add(end, host);
       }
     }
   }
 
-  #add(f: string, nemesis: Nemesis): void {
-    const other = this.#byF.get(f) ?? nemesis;
-    if (other !== nemesis) {
-      const names = `'${other.name}' and '${nemesis.name}'`;
+  #add(f: string, host: NemesisHost): void {
+    const other = this.#byF.get(f) ?? host;
+    if (other !== host) {
+      const names = `'${other.nemesis.name}' and '${host.nemesis.name}'`;
       throw new FaultlineError('nemesis-broken', `The nemeses ${names} both claim ${f}; rename one of them.`);
     }
-    this.#byF.set(f, nemesis);
+    this.#byF.set(f, host);
   }
 
   /** The completion of the open operation, if that is a heal which only waits for servers. */
@@ -50,37 +56,20 @@ export class NemesisRouter {
     return [...this.#byF.keys()];
   }
 
-  /**
-   * Performs the operation and returns its completion. If the nemesis throws, the fault counts as not
-   * injected.
-   */
-  invoke(op: PlannedOp): MaybePromise<Completion> | Eventual<Completion> {
-    return this.#heals === undefined ? this.#perform(op) : this.#heals.around(op, () => this.#perform(op));
+  /** The earliest time at which `checkDeadline` can blame a nemesis. */
+  get deadlineNs(): number {
+    return this.#latest?.deadlineNs ?? Infinity;
   }
 
-  #perform(op: PlannedOp): MaybePromise<Completion> | Eventual<Completion> {
-    try {
-      const effect = this.#byF.get(op.f)!.invoke(op, this.#cluster, this.#clients);
-      if (typeof effect === 'function') return (done) => effect((settled) => done(completed(op, settled)));
-      if (!isPromise(effect)) return completed(op, effect);
-      const completion = effect.then(
-        (settled) => completed(op, settled),
-        (error) => failed(op, error),
-      );
-      return completion;
-    } catch (error) {
-      return failed(op, error);
-    }
+  checkDeadline(): void {
+    this.#latest?.checkDeadline();
   }
-}
 
-function completed(op: PlannedOp, effect: Effect): Completion {
-  const { count, evidence, error } = effect;
-  const value = { ...(op.value as object | undefined), effect: { count, evidence } };
-  return { type: 'info', value, ...(error === undefined ? {} : { error }) };
-}
-
-function failed(op: PlannedOp, error: unknown): Completion {
-  const effect: Effect = { count: 0, evidence: { error: messageOf(error) } };
-  return { ...completed(op, effect), error: 'nemesis-failed' };
+  /** Performs the operation and returns its completion. If a fault throws, it counts as not injected. */
+  invoke(op: PlannedOp): Completion | Eventual<Completion> {
+    const host = this.#byF.get(op.f)!;
+    this.#latest = host;
+    const perform = (): Completion | Eventual<Completion> => host.invoke(op, this.#clients);
+    return this.#heals === undefined ? perform() : this.#heals.around(op, perform);
+  }
 }

@@ -14,6 +14,7 @@ import { type Crash, handlerCrash } from '../../core/crash.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { ClusterServers } from '../../core/node-exec.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
 import type { RecordedTraffic } from '../../core/traffic.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
@@ -32,6 +33,7 @@ import { NodeVersions } from '../deploys/versions.ts';
 import { LateExits } from '../exits/late-exits.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import { ServerOperator } from '../members/server-operator.ts';
+import { clusterServers } from '../server/cluster-servers.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
@@ -190,6 +192,11 @@ export class RealCluster implements Cluster {
 
   evidence(): ClusterEvidence {
     return { ...gatheredEvidence(this), diskReach: this.#backend.fileView?.diskReach };
+  }
+
+  get servers(): ClusterServers | undefined {
+    const { servers: nodes, exec } = this.#backend;
+    return nodes && clusterServers(this.#clientHost.spec, { nodes, exec, clock: REAL_CLOCK });
   }
 
   get starved(): readonly TimeSpan[] {

@@ -51,6 +51,11 @@ export function signalTree(roots: readonly number[], signal: 'SIGKILL' | 'SIGSTO
   else for (const pid of stopTree(roots)) if (signal === 'SIGKILL') send(pid, signal);
 }
 
+/** Kills the process group that `leader` has started, also after the leader has exited. */
+export function killGroup(leader: number): void {
+  send(-leader, 'SIGKILL');
+}
+
 /** Whether every live process is stopped, and the roots are alive. */
 export function isTreeStopped(roots: readonly number[]): boolean {
   return treeOf(roots).every((pid, i) => isStopped(pid) || (i >= roots.length && isGone(pid)));

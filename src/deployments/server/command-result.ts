@@ -6,6 +6,7 @@ import { type ControlClock, sleep } from './timeout.ts';
 const STREAM_CHARS_MAX = 1024 * 1024;
 const POLL_MS = 20;
 
+export const NOT_FOUND_EXIT = 127;
 export const NOT_RUN: ExecResult = { exitCode: null, stdout: '', stderr: '' };
 
 export type OnOutputLine = (line: string, stream: OutputStream) => void;

@@ -11,6 +11,7 @@ import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { ClusterServers } from '../../core/node-exec.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -77,7 +78,7 @@ export class SimCluster implements Cluster {
     this.#lateExits = new SimLateExits(this.world, (node) => this.#system.boot(node));
     this.#system = createSystem(this.world, this.#lateExits);
     this.clientNodes = this.#system.clientNodes ?? spec.nodes;
-    this.time = new SimTime(this.world, this.#system.guard);
+    this.time = new SimTime(this.world, this.#system.guard, this.#system.fetch);
     const system = this.#system;
     const booter = {
       boot: (node: NodeId) => system.boot(node),
@@ -122,6 +123,10 @@ export class SimCluster implements Cluster {
       commands:
         this.#system.serverOf && new SimNodeCommands(this.world, this.time, this.#system, this.faults),
     };
+  }
+
+  get servers(): ClusterServers | undefined {
+    return this.#system.servers;
   }
 
   get invariants(): CheckResult | undefined {

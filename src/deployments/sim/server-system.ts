@@ -13,7 +13,7 @@ import type { HostLookup } from '../../core/fingerprint.ts';
 import { HangError } from '../../core/hang-error.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { NodeExec } from '../../core/node-exec.ts';
+import type { ClusterServers, NodeExec } from '../../core/node-exec.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
@@ -33,6 +33,7 @@ import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { toInstallHere } from '../linux/server/install.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
 import { ServerOperator } from '../members/server-operator.ts';
+import { clusterServers } from '../server/cluster-servers.ts';
 import { type LifeCycle, simulatedLimitS } from '../server/definition.ts';
 import { CLEAN_EXIT_HINT } from '../server/exit-reason.ts';
 import { StartError } from '../server/start-error.ts';
@@ -40,6 +41,7 @@ import { isNodesFault, type NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
 import { simClientLauncher } from './client-launcher.ts';
+import { controlFetch } from './control-fetch.ts';
 import { simConnectionFaults, simDnsFaults, simProxyFaults } from './faults/connection-faults.ts';
 import { diskReachResult } from './faults/disk-reach.ts';
 import { SimStepFaults } from './faults/step-faults.ts';
@@ -204,6 +206,18 @@ export class ServerSystem implements SimSystem {
 
   isExitExcused(index: number): boolean {
     return this.#excusedExits.has(index);
+  }
+
+  get fetch(): typeof fetch {
+    return controlFetch(this.#control);
+  }
+
+  get servers(): ClusterServers {
+    const own = clusterServers(this.#spec, { nodes: this.#nodes, exec: this.#exec, clock: this.#clock });
+    return {
+      addressOf: own.addressOf,
+      exec: (...args) => new Promise((resolve) => this.#control.later(0, () => resolve(own.exec(...args)))),
+    };
   }
 
   get #gapContext(): GapContext {

@@ -6,6 +6,7 @@ import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { ClusterServers } from '../../core/node-exec.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Time } from '../../core/time.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
@@ -36,6 +37,9 @@ export interface SimSystem {
   /** Set for servers; the supervisor once the target's module has been loaded. */
   readonly recovery?: Recovery;
   readonly supervisor?: Supervisor | undefined;
+  readonly servers?: ClusterServers;
+  /** See `TaskHost.fetch`. */
+  readonly fetch?: typeof fetch;
   /** Set if nodes can be native programs. */
   readonly gaps?: GapGuard;
   /** Default: those of the world. */

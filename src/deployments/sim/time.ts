@@ -1,13 +1,14 @@
 /**
  * Virtual time. Runs the world as fast as possible, in slices, and yields to the event loop after each so
- * that progress and signals are handled. While a promise is held (an async client or nemesis) virtual time
- * stands still, so that its result arrives at the same instant in every replay.
+ * that progress and signals are handled. While a promise is held (an async client) virtual time stands
+ * still, so that its result arrives at the same instant in every replay.
  */
 import { FaultlineError } from '../../core/errors.ts';
-import type { Time } from '../../core/time.ts';
+import type { TaskOwner, Time, VirtualTask } from '../../core/time.ts';
 import { enterProgram } from '../../env/assertions/ambient.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { Watchdog } from './guards/watchdog.ts';
+import { SimTask } from './task.ts';
 
 /** Even before V8 has compiled the code, a slice must not look like a stall, in which a signal kills. */
 const EVENTS_PER_SLICE = 2500;
@@ -27,13 +28,16 @@ export class SimTime implements Time {
   readonly #guard: SliceGuard;
   readonly #held = new Set<Promise<unknown>>();
   readonly #afterEvent: (() => void)[] = [];
+  readonly #fetch: typeof fetch | undefined;
+  readonly #tasks: SimTask[] = [];
   #steps = 0;
   /** `#work` at which the event loop next gets a turn. */
   #yieldAt = EVENTS_PER_SLICE;
   #isUnwatched = false;
   #diversion: (() => Promise<never>) | undefined;
 
-  constructor(world: SimWorld, guard: SliceGuard) {
+  constructor(world: SimWorld, guard: SliceGuard, simulatedFetch?: typeof fetch) {
+    this.#fetch = simulatedFetch;
     this.#world = world;
     this.#guard = guard;
   }
@@ -75,6 +79,12 @@ export class SimTime implements Time {
     this.#afterEvent.push(task);
   }
 
+  newTask(owner: TaskOwner): VirtualTask {
+    const afterEvent = (task: () => void): void => this.afterEvent(task);
+    this.#tasks.push(new SimTask({ world: this.#world, fetch: this.#fetch, afterEvent }, owner));
+    return this.#tasks.at(-1)!;
+  }
+
   /** After the current event, `runUntil` calls `task` and rejects with it. `task` may run the world. */
   divert(task: () => Promise<never>): void {
     this.#diversion = task;
@@ -83,6 +93,7 @@ export class SimTime implements Time {
   /** Rejects with a `HangError` if virtual time stands still for too long, or with `TOO_SLOW`. */
   async runUntil(done: () => boolean): Promise<void> {
     let watchdog: Watchdog | undefined;
+    let taskHang: Error | undefined;
     try {
       await new Promise<void>((resolve, reject) => {
         watchdog = new Watchdog({
@@ -91,11 +102,18 @@ export class SimTime implements Time {
           // Native programs count their progress, and most of their work is done by the tracer.
           mayBeSlow: () => this.#isUnwatched || this.#world.progressCount > 0,
           actor: () => this.#world.actor,
-          onTerminate: () => this.#restoreProcess(),
+          onTerminate: () => {
+            taskHang = this.#tasks
+              .find(({ isRunning }) => isRunning)
+              ?.owner.errorFor('is in an endless loop');
+            this.#restoreProcess();
+          },
           onHang: (hang) => reject(this.#world.selfCheck.failure ?? this.#guard.failure ?? hang),
         });
         this.#loop(() => this.#diversion !== undefined || done(), watchdog).then(resolve, reject);
       });
+    } catch (error) {
+      throw taskHang ?? error;
     } finally {
       watchdog?.stop();
     }
@@ -106,6 +124,7 @@ export class SimTime implements Time {
 
   /** A terminated slice runs no `finally` block, and later runs share this process. */
   #restoreProcess(): void {
+    for (const task of this.#tasks) task.restore();
     this.#guard.disarm();
     // Otherwise the hung program would receive the assertions of every later run's clients.
     enterProgram(null);

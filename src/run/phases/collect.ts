@@ -37,7 +37,7 @@ export interface Measurements
   readonly outages?: readonly NodeOutage[];
   /** The nemeses that declare `awaitsRequests`. */
   readonly awaitingNemeses?: readonly string[];
-  /** The watchdog ended it because virtual time crawled. `evidence.incomplete` has the details. */
+  /** Virtual time crawled or a nemesis failed, so a rerun is futile. See `evidence.incomplete`. */
   readonly isTooSlow?: true;
   /** When the load ended, if `--short-recovery` has cut the recovery period short. */
   readonly shortRecoveryEndNs?: number;

@@ -73,6 +73,7 @@ async function runLoad(system: System, pacing: Pacing, options: DriveOptions): P
     if (signal?.aborted) stop();
     interpreter.start();
     await cluster.time.runUntil(() => interpreter.finished);
+    if (interpreter.nemesisError !== undefined) throw interpreter.nemesisError;
   } catch (error) {
     if (error instanceof NodeFailure) stop();
     if (isStandstill(error)) standstill = [standstillResult(error)];

@@ -18,7 +18,7 @@ import {
   TEST_DIRECTORY,
   type TemplateFile,
 } from '../../project/test-commands/find-commands.ts';
-import { commandResult, type OnOutputLine } from '../../server/command-result.ts';
+import { commandResult, NOT_FOUND_EXIT, type OnOutputLine } from '../../server/command-result.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import { exitCodeOf } from '../exec.ts';
 import { outputDirectory } from '../project.ts';
@@ -27,6 +27,8 @@ import type { ServiceNode } from '../service-node.ts';
 
 const SIGKILL_EXIT = 137;
 const CONFLICT = 409;
+/** The engine reports a missing program as the command's own output, with the exit code 126. */
+const NOT_FOUND = /^OCI runtime .*exec: .*(not found|no such file)/;
 
 export class EngineCommands implements CommandContainers {
   readonly #nodes: ReadonlyMap<NodeId, ServiceNode>;
@@ -46,7 +48,7 @@ export class EngineCommands implements CommandContainers {
   }
 
   /** The engine rejects a command in a container that is paused or down, which it may become at any time. */
-  readonly exec: NodeExec = (service, argv, stop) => {
+  readonly exec: NodeExec = async (service, argv, stop) => {
     const node = this.#nodes.get(service)!;
     const run = async (onLine: OnOutputLine): Promise<number | null> => {
       if (node.view.state === 'down') return null;
@@ -55,7 +57,10 @@ export class EngineCommands implements CommandContainers {
         throw error;
       });
     };
-    return commandResult({ stop, clock: REAL_CLOCK, mustWait: () => node.view.state === 'paused', run });
+    const mustWait = (): boolean => node.view.state === 'paused';
+    const result = await commandResult({ stop, clock: REAL_CLOCK, mustWait, run });
+    const isMissing = result.exitCode !== 0 && NOT_FOUND.test(result.stdout);
+    return isMissing ? { exitCode: NOT_FOUND_EXIT, stdout: '', stderr: result.stdout } : result;
   };
 
   async run(

@@ -6,10 +6,10 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { ExecResult } from '../../../core/node-exec.ts';
-import { commandResult, type OnOutputLine } from '../../server/command-result.ts';
+import { commandResult, NOT_FOUND_EXIT, type OnOutputLine } from '../../server/command-result.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import { markedPids } from '../cleanup/resources.ts';
-import { signalTree } from '../process-tree.ts';
+import { killGroup, signalTree } from '../process-tree.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
 import { environmentOf, type ServerSpec, workingDirectoryOf } from './spec.ts';
@@ -17,7 +17,6 @@ import { serverWrapper } from './wrapper.ts';
 
 /** Tells the descendants of one command from the node's other processes. */
 const COMMAND_VARIABLE = 'FAULTLINE_COMMAND_MARKER';
-const NOT_FOUND_EXIT = 127;
 const SIGNAL_EXIT_BASE = 128;
 
 /** How the server was last started. */
@@ -98,6 +97,8 @@ export class ServerCommands {
       const isRunning = child.exitCode === null && child.signalCode === null;
       const roots = [...(isRunning ? [pid] : []), ...markedPids(marker, COMMAND_VARIABLE)];
       if (roots.length > 0) signalTree(roots, 'SIGKILL');
+      // An agent in a container may not read the environment of another user's process.
+      killGroup(pid);
     };
     stop.addEventListener('abort', kill);
     child.once('exit', kill);

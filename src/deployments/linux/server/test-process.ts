@@ -1,5 +1,6 @@
 /** Runs the existing tests of a target file as a real process, beside faultline. */
 import type { Execute } from '../../server/existing-tests.ts';
+import { killGroup } from '../process-tree.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
 
@@ -12,18 +13,14 @@ export function realTestExecutor(cwd: string, wrapper: readonly string[] = []): 
       { cwd, env, detached: true },
       { onStdout: onLine, onStderr: onLine },
     );
-    const killGroup = (): void => {
-      try {
-        if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-      } catch {
-        // Every process of the group has exited.
-      }
+    const kill = (): void => {
+      if (child.pid !== undefined) killGroup(child.pid);
     };
-    stop.addEventListener('abort', killGroup);
-    process.once('exit', killGroup);
+    stop.addEventListener('abort', kill);
+    process.once('exit', kill);
     const { code } = await ended;
-    process.off('exit', killGroup);
-    killGroup();
+    process.off('exit', kill);
+    kill();
     return code;
   };
 }
