@@ -43,7 +43,7 @@ const NAME_CHARS_MAX = 40;
 
 /** A line with its label in a column of fixed width. */
 export function labelled(label: string, text: string): string {
-  return `${label.padEnd(LABEL_COLUMNS)}${text}`;
+  return `${label.padEnd(LABEL_COLUMNS - 1)} ${text}`;
 }
 
 export const LABEL_COLUMNS = 14;
