@@ -79,6 +79,7 @@ export class ServiceNode implements ManagedNode {
   #wasKilled = false;
   /** When the engine restarted it by its policy. `pending` lasts from an exit until that event arrives. */
   #restartedMs: number | 'pending' = -Infinity;
+  #areRestartsSuspended = false;
   #starting: Promise<void> | undefined;
   /** Settles when the latest exit has been reported. */
   #exiting: Promise<void> | undefined;
@@ -233,8 +234,20 @@ export class ServiceNode implements ManagedNode {
     if (this.#state === 'up' && !this.hasFinished && !(await this.state()).Running) this.#state = 'down';
   }
 
+  async suspendRestarts(isSuspended: boolean): Promise<void> {
+    const { RestartPolicy: own } = this.#options.info.HostConfig;
+    if (!own?.Name || own.Name === 'no' || isSuspended === this.#areRestartsSuspended) return;
+    await this.container
+      .update({ RestartPolicy: isSuspended ? { Name: 'no' } : own })
+      .catch((error: unknown) => {
+        throw this.#engineError('change the restart policy of', error);
+      });
+    this.#areRestartsSuspended = isSuspended;
+  }
+
   /** A policy with a limit promises no restart, because the limit may have been reached. */
   get #restartPolicy(): RestartPolicy {
+    if (this.#areRestartsSuspended) return 'no';
     const { Name: policy = '', MaximumRetryCount: limit = 0 } =
       this.#options.info.HostConfig.RestartPolicy ?? {};
     if (policy === 'always' || policy === 'unless-stopped') return 'always';

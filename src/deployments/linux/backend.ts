@@ -56,6 +56,8 @@ export interface ManagedNode {
   probe?(): Promise<NodeHealth>;
   /** See `NodeDriver.msSinceRestart`. */
   msSinceRestart?(): number;
+  /** Turns the deployment's own restart policy off, or on again. */
+  suspendRestarts?(isSuspended: boolean): Promise<void>;
   /** Kills it and prevents further starts. */
   retire(): Promise<void>;
 }

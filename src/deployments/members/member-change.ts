@@ -51,10 +51,10 @@ export class MemberChange {
     if (this.stage === 'removed') return;
     const { supervisor, withProcesses } = this.#host;
     this.stage = 'leaving';
-    supervisor.setMembership(this.#node, 'changing');
+    await supervisor.setMembership(this.#node, 'changing');
     await this.#perform('leave', false);
     this.stage = 'removed';
-    supervisor.setMembership(this.#node, 'removed');
+    await supervisor.setMembership(this.#node, 'removed');
     // Outside the cluster it promises nothing, so no client may reach it.
     await withProcesses((process) => process.kill([this.#node]));
   }
@@ -73,7 +73,7 @@ export class MemberChange {
       if (this.wantsEmptyDisk || rejoinWith === 'empty-disk')
         this.filesRemoved = (await withProcesses((process) => process.wipe([node]))).count;
       versions.onRejoin(node, { absent: this.#surroundings.absent() });
-      supervisor.setMembership(node, 'changing');
+      await supervisor.setMembership(node, 'changing');
       this.stage = 'started';
       await withProcesses((process) => process.start([node]));
     }
@@ -85,7 +85,7 @@ export class MemberChange {
     if (this.stage === 'joined') {
       await this.#untilReady();
       await this.#confirm(true);
-      supervisor.setMembership(node, 'member');
+      await supervisor.setMembership(node, 'member');
     }
     this.tookMs.join = clock.monotonicMs() - startMs;
     this.stage = 'member';

@@ -25,6 +25,8 @@ export interface NodeDriver {
   readonly probe?: (() => Promise<NodeHealth>) | undefined;
   /** The time since the deployment's own supervisor restarted it; Infinity after any other start. */
   readonly msSinceRestart?: (() => number) | undefined;
+  /** Turns the deployment's own restart policy off, or on again. */
+  readonly suspendRestarts?: ((isSuspended: boolean) => Promise<void>) | undefined;
   /** The total time for which the deployment itself has delayed starts. No timeout counts it. */
   readonly excusedMs?: (() => number) | undefined;
   /** Whether its start waits for the deployment, such as a container engine, and not for its program. */

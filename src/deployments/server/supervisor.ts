@@ -129,9 +129,12 @@ export class Supervisor {
     return this.#node(id).phase === 'exited';
   }
 
-  setMembership(id: NodeId, membership: Membership): void {
-    this.#node(id).membership = membership;
-    if (membership === 'removed') this.#node(id).enter('down');
+  async setMembership(id: NodeId, membership: Membership): Promise<void> {
+    const node = this.#node(id);
+    node.membership = membership;
+    if (membership === 'removed') node.enter('down');
+    // A node that is restarted as soon as it has left may join again by itself.
+    await node.driver.suspendRestarts?.(membership !== 'member');
   }
 
   /** No heal starts it. */

@@ -47,6 +47,7 @@ export function realSupervisor(
         isListening: () => node.address === undefined || isOpen({ host: server.host, port }),
         probe: node.probe?.bind(node),
         msSinceRestart: node.msSinceRestart?.bind(node),
+        suspendRestarts: node.suspendRestarts?.bind(node),
         excusedMs: backend.excusedMs?.bind(backend),
         isWithheld: () => node.isWithheld === true,
         slowStartAdvice: 'if it is only slow to restart, raise --start-timeout',
