@@ -84,10 +84,10 @@ export class MemberChange {
     }
     if (this.stage === 'joined') {
       await this.#untilReady();
+      this.tookMs.join = clock.monotonicMs() - startMs;
       await this.#confirm(true);
       await supervisor.setMembership(node, 'member');
     }
-    this.tookMs.join = clock.monotonicMs() - startMs;
     this.stage = 'member';
     this.wantsEmptyDisk = false;
   }
