@@ -217,6 +217,10 @@ describe('the words for a fault', () => {
     ['All three nodes were killed at 5.002 s.', kill(5002, nodes)],
     ['n2 was killed at 0.500 s.', { ...kill(500), nodes }],
     ["n2's disk was wiped at 0.500 s.", fault('lost-disk', 'lose-disk')],
+    [
+      'The task "defrag" was started for n2 at 0.500 s.',
+      fault('maintenance', 'start-maintenance', { task: 'defrag' }),
+    ],
     ['n2 was asked to leave the cluster at 0.500 s.', fault('membership', 'remove-member')],
     ['n2 ran into a memory limit at 0.500 s for 200 ms.', fault('memory', 'limit-memory')],
     [

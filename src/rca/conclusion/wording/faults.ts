@@ -205,7 +205,8 @@ const KINDS: ReadonlyMap<string | undefined, KindWords> = new Map(
     },
     maintenance: {
       noun: 'maintenance task',
-      wording: ({ value, who, when }) => `the task "${value.task}" was started for ${who} ${when}`,
+      wording: ({ value, who, when }) =>
+        `${value.task ? `the task "${value.task}"` : 'a task'} was started for ${who} ${when}`,
     },
     membership: { noun: 'membership change', wording: membership },
     memory: {
