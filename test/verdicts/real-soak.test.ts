@@ -9,6 +9,7 @@ import { Options } from '../../src/cli/options/option.ts';
 import { FaultlineError } from '../../src/core/errors.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { recheck } from '../../src/engine/recheck.ts';
+import { operatorFacts } from '../../src/engine/search/operator-recipes.ts';
 import { realDeployment, unmetNeeds } from '../../src/engine/search/real-deployment.ts';
 import { recipeName } from '../../src/engine/search/recipe-name.ts';
 import { RECIPES } from '../../src/engine/search/recipes.ts';
@@ -89,9 +90,10 @@ describe('recipes', () => {
     const real = await realDeployment(input, catalog);
     const possible = RECIPES.filter((recipe) => unmetNeeds(recipe, input, real).length === 0);
     expect(possible.length).toBeGreaterThan(10);
+    const known = { ...facts, ...operatorFacts((await catalog.target('etcd')).plugin, 3), rareCalls: [] };
     for (const { name } of possible)
       for (const turn of [0, 1]) {
-        const open = { recipe: name, count: turn, turn, misses: 0, facts: { ...facts, rareCalls: [] } };
+        const open = { recipe: name, count: turn, turn, misses: 0, facts: known };
         const scenario = await scenarioOf({ input, open, seed: turn }, catalog);
         expect(scenario.triggers).toBeUndefined();
         await assemble(scenario, catalog);

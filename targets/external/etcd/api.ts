@@ -71,15 +71,6 @@ export class EtcdApi {
     return succeeded;
   }
 
-  /** Whether this member considers itself the leader. */
-  async isLeader(): Promise<boolean> {
-    const { header, leader } = await this.#http.post<{ header: { member_id: string }; leader?: string }>(
-      '/v3/maintenance/status',
-      {},
-    );
-    return leader === header.member_id;
-  }
-
   close(): void {
     this.#http.close();
   }

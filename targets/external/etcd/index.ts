@@ -1,10 +1,12 @@
-/** etcd from Debian, with a static member list. Clients use the JSON gateway. */
+/** etcd from Debian. Clients use the JSON gateway. */
 import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
 import { CLIENT_PORT, EtcdApi, PEER_PORT } from './api.ts';
+import { CLUSTER } from './cluster.ts';
 import { RegisterClient } from './register.ts';
 import { SetClient } from './set.ts';
 
-function command({ id, host, nodes }: ServerNode): ServerCommand {
+function command({ id, host, nodes, rejoin }: ServerNode): ServerCommand {
+  const members = nodes.filter((each) => !rejoin?.absent.includes(each.id));
   const clients = `http://${host}:${CLIENT_PORT}`;
   const peers = `http://${host}:${PEER_PORT}`;
   const options = {
@@ -14,7 +16,8 @@ function command({ id, host, nodes }: ServerNode): ServerCommand {
     'advertise-client-urls': clients,
     'listen-peer-urls': peers,
     'initial-advertise-peer-urls': peers,
-    'initial-cluster': nodes.map((each) => `${each.id}=http://${each.host}:${PEER_PORT}`).join(','),
+    'initial-cluster': members.map((each) => `${each.id}=http://${each.host}:${PEER_PORT}`).join(','),
+    'initial-cluster-state': rejoin === undefined ? 'new' : 'existing',
     logger: 'zap',
     'log-outputs': 'stderr',
     'log-level': 'warn',
@@ -42,7 +45,7 @@ const etcd: ServerTarget = {
   setUp: async (nodes) => {
     await Promise.all(nodes.map((node) => withApi(node, (api) => api.get('readiness'))));
   },
-  role: (node) => withApi(node, async (api) => ((await api.isLeader()) ? 'leader' : 'follower')),
+  cluster: CLUSTER,
   clients: { register: (node) => new RegisterClient(node), set: (node) => new SetClient(node) },
   // Definite because these clients never retry, and the write is the last request that can fail.
   errors: { ECONNREFUSED: 'connection-refused' },

@@ -100,7 +100,8 @@ const mongodb: ServerTarget = {
   command,
   setUp,
   readyTimeoutS: 90,
-  role: async (node) => ((await admin(node)).isWritablePrimary ? 'primary' : 'replica'),
+  // mongod comes without a shell that could query it.
+  cluster: { leader: { log: 'Transition to primary complete', until: '"oldState":"PRIMARY"' } },
   clients: { set: setClient },
   // NotWritablePrimary is not listed: a primary can also step down after it has applied the write.
   errors: { MongoServerSelectionError: 'unavailable' },

@@ -5,6 +5,7 @@ import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index
 import { CLIENT_PORT, createStream, SetClient } from './client.ts';
 
 const ROUTE_PORT = 6222;
+const MONITORING_PORT = 8222;
 
 function command({ id, host, nodes }: ServerNode): ServerCommand {
   const routes = nodes.filter((node) => node.id !== id).map((node) => `nats://${node.host}:${ROUTE_PORT}`);
@@ -12,6 +13,7 @@ function command({ id, host, nodes }: ServerNode): ServerCommand {
   const lines = [
     `server_name: ${id}`,
     `listen: "${host}:${CLIENT_PORT}"`,
+    `http: "${host}:${MONITORING_PORT}"`,
     'jetstream { store_dir: "jetstream" }',
     ...(nodes.length === 1 ? [] : [cluster]),
   ];
@@ -26,9 +28,17 @@ const nats: ServerTarget = {
   summary: 'NATS JetStream from Debian, with one file-backed stream replicated to all nodes',
   nodeCount: 3,
   install: { programs: ['nats-server'], packages: ['nats-server'] },
-  ports: [CLIENT_PORT, ROUTE_PORT],
+  ports: [CLIENT_PORT, ROUTE_PORT, MONITORING_PORT],
   command,
   setUp: createStream,
+  cluster: {
+    // The stream's leader orders the messages. The leader of JetStream's metadata may be another node.
+    leader: {
+      request: 'GET /jsz?streams=true',
+      port: MONITORING_PORT,
+      expect: { body: { account_details: [{ stream_detail: [{ cluster: { leader: '{id}' } }] }] } },
+    },
+  },
   clients: { set: (node) => SetClient.open(node) },
 };
 

@@ -7,7 +7,7 @@ import type { Redis } from 'ioredis';
 import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
 import { redis as redisRole } from '../../../src/server-sdk.ts';
 import { ERRORS, type Operation, RedisClient } from '../redis/client.ts';
-import { connect, PORT, REPLICATED, roleOf, withConnection } from '../redis/connection.ts';
+import { connect, PORT, REPLICATED, withConnection } from '../redis/connection.ts';
 import { OPERATIONS } from '../redis/operations.ts';
 import { nodeAt } from '../shared/node-at.ts';
 
@@ -82,7 +82,8 @@ const redisSentinel: ServerTarget = {
   ports: [PORT, SENTINEL_PORT],
   command,
   setUp,
-  role: roleOf,
+  // A server's log lines start with its process id and its role. Those of a Sentinel have an X there.
+  cluster: { leader: { log: '^\\d+:M ', until: '^\\d+:S ' } },
   clients: {
     set: client(OPERATIONS.set),
     register: client(OPERATIONS.register),
