@@ -72,6 +72,12 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     expect(realGuests()).toEqual([]);
   });
 
+  it('may raise its limit on descriptors, unless it has lowered the hard limit', () => {
+    const limitAfter = (script) => simulate(['sh', '-c', `${script}; ulimit -n`]).stdout;
+    expect(limitAfter('ulimit -n 65536')).toBe('65536\n');
+    expect(limitAfter('ulimit -n 100; ulimit -n 65536')).toBe('100\n');
+  });
+
   it("sees its node's interfaces, and not the host's time zone", () => {
     const { stdout } = inWorld({ nodes: ['n1', 'n2'] }, (guests) =>
       guests.run([program, 'describe_machine'], { node: 'n2' }),

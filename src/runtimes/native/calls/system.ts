@@ -9,6 +9,7 @@ import { ints, longs, padded, readLong } from '../abi/words.ts';
 import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
 import { denied } from '../guest/privileges.ts';
 import { isProcEntry } from '../guest/proc-tree.ts';
+import { ceilingOf } from '../guest/process.ts';
 import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { processOf } from './processes.ts';
@@ -50,7 +51,8 @@ function exchangeLimit(thread: Thread, resource: number, next: number, previous:
     const valueAt = (at: number): number => (readLong(bytes, at) < 0 ? Infinity : readLong(bytes, at));
     const wanted = { soft: valueAt(0), hard: valueAt(8) };
     if (wanted.soft > wanted.hard) fail('EINVAL');
-    if (wanted.hard > hard && !thread.process.task.credentials.has('SYS_RESOURCE')) fail('EPERM');
+    const isPrivileged = thread.process.task.credentials.has('SYS_RESOURCE');
+    if (wanted.hard > ceilingOf(resource | 0, hard) && !isPrivileged) fail('EPERM');
     limits[resource | 0] = wanted;
   }
   memory.writeOptional(

@@ -36,7 +36,7 @@ const DEFAULT_LIMITS: Readonly<Record<number, number>> = {
   [RLIMIT.NOFILE]: 16_384,
 };
 /** Entrypoint scripts raise their soft limit up to Docker's hard one. */
-const CONTAINER_DESCRIPTORS_MAX = 1 << 20;
+const DESCRIPTORS_MAX = 1 << 20;
 
 export type Ending = { readonly code: number } | { readonly signal: number };
 
@@ -281,10 +281,18 @@ function firstCredentials({ pidNamespace }: GuestMachine, { container }: Command
     : PLAIN_CREDENTIALS;
 }
 
+/**
+ * The highest hard limit that a process without privileges may set. Servers that need many descriptors start
+ * with `ulimit -n`, which a real machine allows. The default stays low, because Go and Java adopt it.
+ */
+export function ceilingOf(resource: number, hard: number): number {
+  return resource === RLIMIT.NOFILE && hard === DEFAULT_LIMITS[resource] ? DESCRIPTORS_MAX : hard;
+}
+
 function defaultLimits({ pidNamespace }: GuestMachine): Limit[] {
   return Array.from({ length: RLIMIT.COUNT }, (_, resource) => {
     const value = DEFAULT_LIMITS[resource] ?? Infinity;
     const isRaised = resource === RLIMIT.NOFILE && pidNamespace !== undefined;
-    return { soft: value, hard: isRaised ? CONTAINER_DESCRIPTORS_MAX : value };
+    return { soft: value, hard: isRaised ? DESCRIPTORS_MAX : value };
   });
 }
