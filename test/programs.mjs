@@ -49,6 +49,12 @@ const ADDED_BY_TIER = {
       programs: ['gunicorn', '/usr/lib/python3/dist-packages/rest_framework_simplejwt'],
       debian: ['gunicorn', 'python3-djangorestframework-simplejwt'],
     },
+    // The systems of examples/clusters.
+    { programs: ['consul'], conda: 'consul' },
+    { programs: ['etcdctl'], debian: ['etcd-client'] },
+    { programs: ['opensearch'], conda: 'opensearch=3' },
+    { programs: ['patroni', '/usr/lib/python3/dist-packages/etcd'], debian: ['patroni', 'python3-etcd'] },
+    { programs: ['syncobj_admin'], debian: ['python3-pysyncobj'] },
     { programs: ['influxd'], debian: ['influxdb'] },
     { programs: ['mariadbd', 'rsync', 'lsof'], debian: ['mariadb-server', 'galera-4', 'rsync', 'lsof'] },
     { programs: ['mongod'], conda: 'mongodb' },

@@ -1,0 +1,25 @@
+# Three nodes of PySyncObj, a Raft library, with membership changes and log compaction. The server is syncobj.py.
+count: 3
+install: { programs: [syncobj_admin], packages: [python3-pysyncobj] }
+lists:
+  peers: { each: '{host}:4321', others: true }
+run: /usr/bin/python3 {dir}/syncobj.py {host} {peers}
+ports: [8080, 4321]
+leader: { request: GET /, expect: { body: { leads: true } } }
+isMember: { request: GET /, on: leader, contains: '{host}' }
+leave:
+  - { request: DELETE / } # a leader rejects its own removal
+  # syncobj_admin exits with 0 whatever the response is.
+  - { run: 'syncobj_admin -conn {peer.host}:4321 -remove {host}:4321', on: peer, contains: SUCCESS }
+beforeJoin: { run: 'syncobj_admin -conn {peer.host}:4321 -add {host}:4321', on: peer, contains: SUCCESS }
+maintenance:
+  compact: { request: PUT / }
+clients:
+  register:
+    http:
+      read: { request: POST /, json: { f: read, key: '{key}' }, result: value }
+      write: { request: POST /, json: { f: write, key: '{key}', value: '{value}' } }
+      cas:
+        request: POST /
+        json: { f: cas, key: '{key}', expected: '{expected}', value: '{value}' }
+        preconditionFailed: 409
