@@ -1,4 +1,4 @@
-/** A cluster that is declared in YAML: its first start, its leader, and the clients that follow the leader. */
+/** A cluster declared in YAML: its first start, its leader, and the clients that follow the leader. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
