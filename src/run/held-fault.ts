@@ -9,6 +9,7 @@ import type { FaultKind } from '../core/faults/fault-kind.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { eligibleNodes, isLeading, someLeader } from '../core/faults/victims.ts';
 import type { GeneratorLike } from '../core/generator.ts';
+import { between, type Stretch } from '../core/generators/between.ts';
 import type { History } from '../core/history/history.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Activity } from './adaptive/activity.ts';
@@ -21,16 +22,20 @@ import { allLinksOf } from './triggered-faults.ts';
 export const DEPOSING_KINDS: readonly FaultKind[] = ['partition', 'kill', 'pause', 'power'];
 /** The time limit of a soak's seed. The default timeouts of common systems are well below it. */
 export const HOLD_S_MAX = 120;
-/** The load runs this long under the old leader before the fault, and under the new one before the heal. */
+/**
+ * The load before the fault, or this share of a shorter run. A replica may be ready seconds before it follows
+ * the leader, and a failover to it would lose the set-up too, so that no update could succeed.
+ */
+const SETTLING = { ns: 10e9, ratioMax: 0.25 } as const;
+/** The load runs this long under the new leader before the heal. */
 const SERVICE_NS = 3e9;
 /** For each such time without a served update, the gaps of the load grow by their own length. */
 const SLOWDOWN = { everyNs: 2e9, factorMax: 4 } as const;
 
-export interface HeldFaultOptions {
+export interface HeldFaultOptions extends Stretch {
   readonly history: History;
   readonly nemeses: readonly Nemesis[];
   readonly clientNodes: readonly NodeId[];
-  readonly beginNs: number;
 }
 
 /** The nemeses that can be aimed at the leader, the most revealing first. */
@@ -45,12 +50,14 @@ export function loadSlowdown(activity: Activity, nowNs: number): number {
 }
 
 /** Ends when the fault is due to be healed, which is left to the nemesis's final generator. */
-export function heldFault({ history, nemeses, clientNodes, beginNs }: HeldFaultOptions): GeneratorLike {
+export function heldFault(options: HeldFaultOptions): GeneratorLike {
+  const { history, nemeses, clientNodes, beginNs, endNs } = options;
   const [nemesis] = deposingNemeses(nemeses);
   if (nemesis === undefined) return null;
+  const settledNs = beginNs + Math.round(Math.min(SETTLING.ns, SETTLING.ratioMax * (endNs - beginNs)));
   const injectNs = ({ cluster }: Context): number =>
-    eligibleNodes(cluster).some(isLeading) ? beginNs + SERVICE_NS : Infinity;
-  return at(injectNs, ({ cluster, random }) => {
+    eligibleNodes(cluster).some(isLeading) ? settledNs : Infinity;
+  const fault = at(injectNs, ({ cluster, random }) => {
     const node = someLeader(cluster, random)!;
     // Clients reach a leader that they do not connect to through the nodes that they do connect to.
     const spared = clientNodes.includes(node) ? [] : clientNodes;
@@ -61,6 +68,7 @@ export function heldFault({ history, nemeses, clientNodes, beginNs }: HeldFaultO
     const healNs = (later: Context): number => takeover.servedNs(later.cluster) + SERVICE_NS;
     return [injection(nemesis, { nodes: [node], node, links }, random), at(healNs, () => null)];
   });
+  return between({ beginNs, endNs }, fault);
 }
 
 /** All states of the generator share this object, because they are not updated with client operations. */

@@ -107,11 +107,10 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
       ? concat(generator, repeatedHeals({ history, nemeses, healing: healingOf }))
       : generator;
   const isHeld = scenario.pace === 'failover' && pattern === undefined;
-  const held = (beginNs: number): GeneratorLike =>
-    between(
-      { beginNs, endNs: beginNs + scenario.timeLimitS * NS_PER_S },
-      heldFault({ history, nemeses, clientNodes: scenario.clientNodes ?? parts.nodes, beginNs }),
-    );
+  const held = (beginNs: number): GeneratorLike => {
+    const endNs = beginNs + scenario.timeLimitS * NS_PER_S;
+    return heldFault({ history, nemeses, clientNodes: scenario.clientNodes ?? parts.nodes, beginNs, endNs });
+  };
   const faults = (startNs: number) =>
     onNemesis(
       untilHealed(
