@@ -2,6 +2,7 @@
 settings:
   reads: { default: consistent, choices: [consistent, default, stale] }
 count: 3
+install: { programs: [consul] }
 lists:
   peers: { each: '"{host}"', others: true }
 starts:
