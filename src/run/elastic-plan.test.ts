@@ -17,7 +17,7 @@ const slowStart: Nemesis = {
   invoke({ f }, { time }) {
     const effect = { count: 1, evidence: {} };
     if (f === 'kill') return effect;
-    return (done) => time.wakeAt(time.nowNs() + 3000 * MS, () => done(effect));
+    return (done) => time.after(3000 * MS, () => done(effect));
   },
 };
 

@@ -6,8 +6,9 @@ import { soak } from '../../src/api/testing.ts';
 import { WARNINGS } from '../../src/core/warnings/table.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
-// The outputs set a slow recovery's command apart, so they take that warning from the data of the result.
-const CODES = Object.keys(WARNINGS).filter((code) => code !== 'slow-recovery');
+// A summary makes these from the data of all seeds, and not from the warnings of their checkers.
+const OF_RECOVERY = ['slow-recovery', 'untested-bound', 'untested-failover'];
+const CODES = Object.keys(WARNINGS).filter((code) => !OF_RECOVERY.includes(code));
 /** Each code occurs twice, with subjects that differ only in a digit. No message says what it is about. */
 const SAMPLES = CODES.flatMap((code, i) =>
   ['1', '2'].map((subject) => ({ code, subject, data: { i }, message: `Zq${i}x${subject}z` })),

@@ -12,7 +12,7 @@ import { pretendInstalled } from '../setup/pretended-host.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-pretendInstalled('sh', 'redis-server', 'influxd', 'mysqld');
+pretendInstalled('sh', 'redis-server', 'influxd', 'mysqld', 'etcd', 'etcdctl');
 
 const project = Project.read(ROOT);
 
@@ -38,6 +38,7 @@ const commands = shown.map(
         .replace('./mine/', 'test/fixtures/http-kv/')
         .replace(/\.\/(http-service|postgres-service|upgrade)\//, 'examples/$1/')
         .replace(' target.yaml', ' examples/postgres-service/target.yaml')
+        .replace(' etcd.yaml', ' examples/clusters/etcd.yaml')
         .replace('./my-target.ts', 'test/fixtures/my-target.ts')
         .replace('maelstrom:nodes/', 'maelstrom:examples/maelstrom/')
         .replaceAll('./chaos/', 'examples/starter/'),
@@ -54,7 +55,12 @@ describe('the commands of the pages', () => {
 
   it.each(commands)('%s: faultline %s', async (page, words) => {
     // A soak replaces "all" with a workload for each seed.
-    const { spec, options } = await parse(words.replace(/^(soak .*) --workload all/, '$1').split(' '));
+    const { spec, options } = await parse(
+      words
+        .replace(/^(soak .*) --workload all/, '$1')
+        .replace(/'(\S+)'/g, '$1')
+        .split(' '),
+    );
     if (spec.name !== 'test' && spec.name !== 'soak') return;
     if (/^test \S+\.json$/.test(words)) {
       // A regression exists only once the reader has kept it, so the page must say how.
