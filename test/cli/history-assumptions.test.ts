@@ -938,6 +938,30 @@ it.each([
   expect(await verdict(log(column, rows))).toBe(valid);
 });
 
+describe('reads without a result', () => {
+  const store = (...replies: string[]) =>
+    csv(
+      'start,end,client,op,key,value,answer_text',
+      ...['put,x,a', 'get,x,', 'put,x,b', 'get,x,'].map(
+        (row, i) => `${2 * i},${2 * i + 1},${i % 2},${row},${replies[i]}`,
+      ),
+    );
+
+  it.each([
+    ['1', '0'],
+    ['17', '18'],
+  ])('may have it in a column in which writes return %s and %s', async (first, second) => {
+    await expectChoice(store(first, 'a', second, 'b'), 'output=answer_text', true);
+    await expectChoice(store(first, 'a', second, 'a'), 'output=answer_text', false);
+  });
+
+  it('in any column show a loss only if the user says so', async () => {
+    await expectChoice(store('7', '8', '9', '10'), '--fields output=value', false);
+    await expectChoice(inTurn({ op: 'put', value: 'a' }, { op: 'get' }), '--fields output=value', false);
+    expect(await verdict(inTurn({ op: 'put', value: 'a' }, { op: 'get', value: null }))).toBe(false);
+  });
+});
+
 describe('a log with columns that have unknown names', () => {
   it.each(Object.keys(SIMULATIONS))('of %s has its true verdict, or a command for it', async (name) => {
     const { simulate, rowsMin } = SIMULATIONS[name]!;

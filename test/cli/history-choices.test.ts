@@ -123,7 +123,7 @@ describe('without options', () => {
     ],
     ['set and get', 'nonlinearizable', serial(['set', 1], ['get', 'nil'])],
     ['lock', 'nonlinearizable', serial(['lock', 'nil'], ['lock', 'nil'])],
-    ['points that can only separate thousands', 'nonlinearizable', csv('900', '1.200')],
+    ['points that can only separate thousands', 'nonlinearizable', csv('900', '1.200', '3;read;5;150;250\n')],
   ])('%s: %s is found', async (_, type, text) => {
     const { valid, anomalies } = await check(text);
     expect(valid).toBe(false);

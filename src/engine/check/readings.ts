@@ -172,8 +172,10 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
     const candidates = readings().map((subject) => ({ ...candidate, subject, choice: subject.choice ?? '' }));
     const others = await checkable(candidates, withoutNotes(context));
     const valid = others.flatMap(choicesOf).find((each) => each.valid === true);
-    if (valid !== undefined) {
-      const verdicts = [valid, ...choicesOf({ ...own, choice: flags })];
+    const isOpen =
+      own.found.valid === false && others.some(({ subject }) => subject.unconfirmed === question);
+    if (valid !== undefined || isOpen) {
+      const verdicts = valid ? [valid, ...choicesOf({ ...own, choice: flags })] : others.flatMap(choicesOf);
       return {
         ...own,
         found: disputed(own.found, { about: 'how the file is read', verdicts, hint: question }),

@@ -228,9 +228,11 @@ export function bindResult(draft: Draft): Question | undefined {
     )
     .filter((column) => draft.share(column, (each) => typeof each === 'boolean') < 1);
   const isNull = responses.some((each) => resultIn(draft, each) !== undefined);
+  const returnsWritten = (column: Column) =>
+    responses.some((each) => [column.in(each) ?? []].flat().some((value) => written.has(valueId(value))));
   const shown = candidates.filter(
     (column) =>
-      responses.some((each) => [column.in(each) ?? []].flat().some((value) => written.has(valueId(value)))) &&
+      returnsWritten(column) &&
       (!isNull ||
         fieldNamed(column.name) === 'value' ||
         writes.every(({ request, response = {} }) => column.in(response) !== mapping.get('value', request))),
@@ -241,11 +243,33 @@ export function bindResult(draft: Draft): Question | undefined {
     const choice = `name it, as in ${asFlags({ fields: { output: nested.path } })}, or pass ${asFlags(ignoring([nested]).options)}`;
     throw draft.rejection(`no read has a "value" in its output; if another field is the result, ${choice}`);
   }
-  if (candidates.length === 0 || !isNull) return undefined;
+  if (!isNull) return undefined;
+  // Writes may return anything in the column of the results, such as a count or a revision.
+  const possible = filled.filter((column) => candidates.includes(column) || returnsWritten(column));
+  if (possible.length === 0) return undefined;
   return {
-    message: `no read returns a value, unless ${quotedNames(candidates.map(({ path }) => path))} holds it`,
-    answers: [ignoring(candidates), ...whichColumn('output', candidates).answers],
+    message: `no read returns a value, unless ${quotedNames(possible.map(({ path }) => path))} holds it`,
+    answers: [ignoring(possible), ...whichColumn('output', possible).answers],
   };
+}
+
+/**
+ * If a file has no column of results, and each read leaves that of the arguments empty, either all reads
+ * found nothing or the recorder has dropped their results. Only the user knows whether writes were lost.
+ */
+export function askAboutMissingResults(draft: Draft): undefined {
+  const { mapping, calls, profile } = draft;
+  if (!draft.lacks('output') || !mapping.has('value') || mapping.hasJepsenForm) return;
+  const responses = calls.filter(observes).flatMap(({ response }) => (response ? [response] : []));
+  const isOmitted = (value: unknown) => value === undefined || (profile.isTable && isBlank(value));
+  if (responses.length === 0 || !responses.every((each) => isOmitted(mapping.get('value', each)))) return;
+  const options = { fields: { output: mapping.path('value') } };
+  mapping.deferredQuestions.push({
+    message: `no read has a result in any column; if all reads found nothing, pass ${asFlags(options)}`,
+    line: draft.line(responses[0]),
+    answers: [{ options }, { options, isLiteral: true }],
+    needsConfirmation: true,
+  });
 }
 
 /** A recorder may have a word for no value: the only result that was never written. */

@@ -7,6 +7,7 @@ import { roleOfName } from '../outcome-words.ts';
 import type { MappingOptions } from '../read-options.ts';
 import { isWallTime } from '../times.ts';
 import {
+  askAboutMissingResults,
   bindArgument,
   bindCasArguments,
   bindReplies,
@@ -94,6 +95,7 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   askAboutRevisions,
   askAboutSubkeys,
   askAboutRefusals,
+  askAboutMissingResults,
 ];
 
 const LATE_NAMES_MAX = 1000;

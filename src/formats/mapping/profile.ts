@@ -90,6 +90,8 @@ export class Profile {
   isComplete = true;
   /** False for a table without a header, whose columns have only positions. */
   hasNames = true;
+  /** In a table, a null may be a cell that the recorder has left empty. */
+  isTable = false;
   readonly #functionColumns: Column[] = [];
   /** The records after the head, in stretches. Of the earlier ones, every `#stride`th is kept. */
   #stretches: { readonly number: number; readonly records: OpFields[] }[] = [];

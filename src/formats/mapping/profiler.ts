@@ -59,6 +59,7 @@ export class Profiler implements RecordSink {
 
   cellReader(name: string, mayGroup: boolean): CellReader {
     this.#mayStop = false;
+    this.profile.isTable = true;
     return this.spellings.recorder(name, mayGroup);
   }
 

@@ -35,7 +35,10 @@ export interface Question {
   readonly suggestions?: readonly Answer[];
   /** A rejection under one answer does not speak for the others, so it rejects the file. */
   readonly needsAllAnswers?: boolean;
-  /** The true reading may be none of the answers, so the file is valid only if the user chooses one. */
+  /**
+   * The true reading may be none of the answers, so the file is valid only if the user chooses one. If the
+   * question is deferred, the file is invalid only then.
+   */
   readonly needsConfirmation?: boolean;
 }
 
