@@ -962,6 +962,36 @@ describe('reads without a result', () => {
   });
 });
 
+describe('a log of SQL statements', () => {
+  const statements = (...rows: string[]) =>
+    csv(
+      'start,end,client,op,slot,value,status,state',
+      ...rows.map((row, i) => `${2 * i},${2 * i + 1},${row}`),
+    );
+  const transaction = (client: number, ...rows: string[]) =>
+    ['BEGIN,,', ...rows, 'COMMIT,,'].map((row) => `${client},${row},ok,`);
+  const twoRows = statements(
+    ...transaction(0, 'write,a,1', 'write,b,2'),
+    ...transaction(1, 'read,a,1', 'read,b,2', 'write,a,3'),
+    ...transaction(0, 'read,a,3', 'read,b,2'),
+  );
+
+  it('may have a key in a column that BEGIN and COMMIT leave empty', async () => {
+    await expectChoice(twoRows, '--fields key=slot', true);
+  });
+
+  it('has no TTL in the code of an error', async () => {
+    const lost = statements(
+      ...transaction(0, 'read,a,', 'write,a,1'),
+      ...transaction(1, 'read,a,1'),
+      ...['1,BEGIN,,,ok,', '1,write,a,2,error,40001', '1,ROLLBACK,,,ok,'],
+      ...transaction(0, 'read,a,', 'write,a,3'),
+    );
+    const { valid, notes } = await check(lost, '--fields key=slot');
+    expect([valid, notes.join()]).toEqual([false, expect.not.stringContaining('ttl')]);
+  });
+});
+
 describe('a log with columns that have unknown names', () => {
   it.each(Object.keys(SIMULATIONS))('of %s has its true verdict, or a command for it', async (name) => {
     const { simulate, rowsMin } = SIMULATIONS[name]!;

@@ -3,7 +3,7 @@
  * result that changes what a register may return.
  */
 import { fieldNamed, quotedNames } from '../field-names.ts';
-import { flagOf } from '../outcome-words.ts';
+import { flagOf, looksLikeError, meaningOfWord, wordOf } from '../outcome-words.ts';
 import { numericTime } from '../times.ts';
 import { isOverwrite, isPlaceholder, isRead } from '../vocabulary.ts';
 import { resultIn, valueId } from './data-columns.ts';
@@ -53,10 +53,26 @@ export function askAboutExpiry(draft: Draft): Question | undefined {
   const { reads, writes } = registerCalls(draft);
   const findsNothing = ({ response }: SampledCall) => response && isPlaceholder(resultIn(draft, response));
   if (!draft.lacks('ttl') || (draft.profile.isComplete && !reads.some(findsNothing))) return undefined;
-  const candidates = quantityArguments(draft, writes).filter(
+  const results = new Set(reads.map(({ response = {} }) => valueId(resultIn(draft, response))));
+  // A number that only failed writes have is the code of their error. A value that is read was stored.
+  const stored = writes.filter(
+    (call) => !reportsError(draft, call) || results.has(valueId(draft.mapping.get('value', call.request))),
+  );
+  const candidates = quantityArguments(draft, stored).filter(
     (column) => !reads.some(({ request }) => column.in(request)),
   );
   return argumentQuestion(draft, 'ttl', candidates, 'may make a written value expire');
+}
+
+/** In a record that is only a request, a number cannot be a part of the error. */
+function reportsError({ mapping }: Draft, { request, response }: SampledCall): boolean {
+  if (request !== response) return false;
+  const statuses = mapping.outcomeColumns.filter(({ role }) => role === 'status').map(({ column }) => column);
+  const isError = (cell: unknown) =>
+    typeof cell === 'string' && (looksLikeError(cell) || (meaningOfWord(wordOf(cell)) ?? 'ok') !== 'ok');
+  return [...mapping.columns.type, ...mapping.columns.error, ...statuses].some((each) =>
+    isError(each.in(response)),
+  );
 }
 
 export function askAboutRevisions(draft: Draft): Question | undefined {

@@ -1,5 +1,6 @@
 /** Finds the key and its further parts, by the cells that reads share with the writes that they return. */
 import { quotedNames } from '../field-names.ts';
+import { boundaryOf } from '../transactions.ts';
 import { arePeriods, cellCodes, isBeyondChance } from './chance.ts';
 import { observes, resultIn, stores, valueId } from './data-columns.ts';
 import type { Draft, SampledCall } from './draft.ts';
@@ -20,7 +21,7 @@ const STRAY_READS_SHARE_MAX = 0.1;
 export function askAboutKey(draft: Draft): Question | undefined {
   const { mapping } = draft;
   if (mapping.isGiven('key') || mapping.argumentForm === 'key-first') return undefined;
-  const invoked = draft.calls.filter(
+  const invoked = withoutBoundaries(draft.calls).filter(
     ({ request }) => mapping.shape !== 'events' || draft.isInvocation(request),
   );
   const calls = invoked.filter(({ request }) => !Array.isArray(mapping.get('value', request)));
@@ -63,6 +64,11 @@ export function askAboutKey(draft: Draft): Question | undefined {
   };
 }
 
+/** The start and the end of a transaction have no key. */
+function withoutBoundaries(calls: readonly SampledCall[]): SampledCall[] {
+  return calls.filter(({ kind }) => boundaryOf(kind) === undefined);
+}
+
 /** Each column, and all of them together, as a table and an id are. */
 function keyParts(columns: readonly Column[]): string[] {
   const paths = columns.map(({ path }) => path);
@@ -72,7 +78,7 @@ function keyParts(columns: readonly Column[]): string[] {
 /** The sampled calls in their order, and the reads among them, each with the writes that it may have seen. */
 function tracedReads(draft: Draft): { calls: Row[]; sources: Map<Row, Row[]> } {
   const { mapping } = draft;
-  const calls = byStart(rowsOf(draft, draft.consecutiveCalls));
+  const calls = byStart(rowsOf(draft, withoutBoundaries(draft.consecutiveCalls)));
   const versionOf = ({ request }: Row, value: unknown) =>
     valueId([valueId(mapping.get('key', request)), value]);
   const writers = groupedBy(calls.filter(stores), (each) =>
