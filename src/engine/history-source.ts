@@ -68,6 +68,7 @@ export interface LoadedHistory {
   readonly suggested?: readonly (() => LoadedHistory[])[];
   /** The file's column of results, unless the user has named it. */
   readonly resultColumn?: string | undefined;
+  readonly statementFs?: Reading['statementFs'];
 }
 
 export interface HistoryRequest {

@@ -51,6 +51,8 @@ export interface Reading extends Pick<Answer, 'isRelaxed' | 'isLossy'> {
   readonly initial?: unknown;
   /** The column of the results, unless the user has named it. */
   readonly resultColumn: string | undefined;
+  /** The functions of the statements, if these were joined into transactions. */
+  readonly statementFs: readonly string[] | undefined;
   /** The position of the first operation without a key, if others have one. */
   readonly keylessAt: string | undefined;
   /** The file and line of the event at this index. It reads the file again. */
@@ -257,7 +259,8 @@ class Reader {
     const resultColumn = mapping.isGiven('output')
       ? undefined
       : mapping.path(mapping.results.readsHaveOutput ? 'output' : 'value');
-    return { read, choice: '', clients, initial, resultColumn, keylessAt, positionOf };
+    const statementFs = mapping.has('transaction') ? [...mapping.clientFunctions].map(String) : undefined;
+    return { read, choice: '', clients, initial, resultColumn, statementFs, keylessAt, positionOf };
   }
 
   #parse(

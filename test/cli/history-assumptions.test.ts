@@ -980,6 +980,13 @@ describe('a log of SQL statements', () => {
     await expectChoice(twoRows, '--fields key=slot', true);
   });
 
+  it('takes new names for its statements', async () => {
+    const sql = twoRows.replaceAll('read', 'SELECT').replaceAll('write', 'UPDATE');
+    const options = '--fields key=slot --functions SELECT=read,UPDATE=write';
+    expect(await verdict(sql, options)).toBe(true);
+    expect(await verdict(sql, `${options},SELEKT=read`)).toMatch(/"SELEKT".*SELECT/);
+  });
+
   it('has no TTL in the code of an error', async () => {
     const lost = statements(
       ...transaction(0, 'read,a,', 'write,a,1'),

@@ -18,7 +18,9 @@ export async function withFunctionNames(
   request: CheckerRequest,
   catalog: Catalog,
 ): Promise<LoadedHistory> {
-  const given = Object.entries(request.functions ?? {});
+  const { statementFs = [] } = file;
+  // The reader has already renamed the statements, when it joined them into transactions.
+  const given = Object.entries(request.functions ?? {}).filter(([f]) => !statementFs.includes(f));
   const own = given.filter(([f]) => file.history.fs.includes(f));
   // The reader has already renamed the functions of such a store, when it joined its keys.
   const isStoreWithRanges = file.history.fs.includes('range');
@@ -28,7 +30,7 @@ export async function withFunctionNames(
     if (!known.history.fs.includes(f))
       throw new BadInputError(
         'bad-option',
-        `--functions: ${unknownName('function', f, clientFs(file.history))}`,
+        `--functions: ${unknownName('function', f, [...statementFs, ...clientFs(file.history)])}`,
       );
   return renamed(known, usual);
 }
