@@ -999,6 +999,31 @@ describe('a log of SQL statements', () => {
   });
 });
 
+describe('transactions that only a column of ids shows', () => {
+  // Each reads the old value after the other has written, but before the other has ended.
+  const skew = inTurn(
+    ...['7 read a', '8 read b', '7 write b 1', '8 read b', '8 write a 2', '7 read a', '8 read c'].map(
+      (row) => {
+        const [request, op, key, value = null] = row.split(' ');
+        return { client: Number(request), request: `t${request}`, op, key, value };
+      },
+    ),
+  );
+
+  it('give the witness if single operations are invalid too', async () => {
+    const { valid, notes, reasons } = await check(skew);
+    expect(notes.join()).toContain('2 readings with the same verdict: --fields transaction=request');
+    expect([valid, reasons[0]]).toEqual([false, expect.stringMatching(/^rw-register/)]);
+  });
+
+  it('are checked if the user names an isolation level', async () => {
+    const level = '--consistency-models read-committed';
+    const { valid, notes } = await check(skew, level);
+    expect([valid, notes.join()]).toEqual([true, expect.stringContaining('--fields transaction=request')]);
+    expect(await verdict(skew, `${level} --ignore-fields request`)).toContain('--fields transaction=NAME');
+  });
+});
+
 describe('a log with columns that have unknown names', () => {
   it.each(Object.keys(SIMULATIONS))('of %s has its true verdict, or a command for it', async (name) => {
     const { simulate, rowsMin } = SIMULATIONS[name]!;

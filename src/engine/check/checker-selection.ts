@@ -47,6 +47,9 @@ export interface Choices {
   readonly areSuggested?: boolean;
 }
 
+/** The user has named an isolation level, which another reading of the file may have a use for. */
+export class NoTransactionsError extends BadInputError {}
+
 /** The checker that `--model` is for, and those that `--consistency-models` is for. */
 const MODEL_CHECKER = 'linearizable';
 const CONSISTENCY_CHECKERS: readonly string[] = ['list-append', 'rw-register'];
@@ -230,9 +233,10 @@ class GivenOptions {
     }
     if (this.#models !== undefined && !names.some((name) => CONSISTENCY_CHECKERS.includes(name))) {
       const those = CONSISTENCY_CHECKERS.join(' and ');
-      throw new BadInputError(
+      const advice = 'if its records are the statements of transactions, pass --fields transaction=NAME';
+      throw new NoTransactionsError(
         'bad-option',
-        `--consistency-models is for ${those}, but the history is checked with ${asked}`,
+        `--consistency-models is for ${those}, but the history is checked with ${asked}; ${advice}`,
       );
     }
     for (const checker of this.#own.keys()) {

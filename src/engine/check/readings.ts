@@ -24,7 +24,7 @@ import {
   withoutNotes,
   withWarnings,
 } from './checked-reading.ts';
-import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
+import { type CheckerRequest, clientFs, NoTransactionsError, optionNamesOf } from './checker-selection.ts';
 import { doubtsAbout } from './doubts.ts';
 import { withLessEvidence } from './missing-evidence.ts';
 import { ECHO_CHECKERS, mismatchAdvice, shapeMismatch } from './result-shapes.ts';
@@ -50,7 +50,10 @@ export async function checkReadings(
   if (all.length === 0) return checked(candidates[0]!, context);
   const isUnconfirmed = all.some(({ subject, found }) => found.valid === true && subject.unconfirmed);
   const agree = !isUnconfirmed && all.every((each) => outcomeOf(each) === outcomeOf(all[0]!));
-  const { subject, found, choice } = agree && all[0]!.found.valid === false ? leastBlaming(all) : all[0]!;
+  // A witness of single statements would present uncommitted writes as completed.
+  const joined = all.filter(({ subject }) => subject.statementFs);
+  const { subject, found, choice } =
+    agree && all[0]!.found.valid === false ? leastBlaming(joined.length > 0 ? joined : all) : all[0]!;
   const choices = [...new Set([choice, ...all.map((each) => each.choice)])];
   const shown = all.length > CHOICES_SHOWN_MAX ? [choices[0], `and ${all.length - 1} more`] : choices;
   const same =
@@ -136,6 +139,7 @@ async function checkable(
     try {
       all.push(await checkedOrSearched(candidate, context));
     } catch (thrown) {
+      if (thrown instanceof NoTransactionsError) continue;
       if (!(thrown instanceof BadInputError) || thrown.code !== 'no-checker') throw thrown;
       // That nothing can be checked under fewer assumptions is no evidence for those assumptions.
       if (isRelaxed && all.length > 0)
