@@ -1024,6 +1024,22 @@ describe('transactions that only a column of ids shows', () => {
   });
 });
 
+it('gives the hint for the question on which the verdicts differ', async () => {
+  const calls = [
+    { op: 'put', value: 'a' },
+    { op: 'get', value: 'a' },
+    { op: 'delete', hits: 0 },
+    { op: 'put', value: 'b' },
+    { op: 'delete', hits: 1 },
+    { op: 'get', value: null },
+  ];
+  const { valid, notes } = await check(inTurn(...calls.map((each) => ({ ...each, pid: 7 }))));
+  expect([valid, notes.at(-1)]).toEqual([
+    'unknown',
+    expect.stringContaining('whether a delete found its key'),
+  ]);
+});
+
 describe('a log with columns that have unknown names', () => {
   it.each(Object.keys(SIMULATIONS))('of %s has its true verdict, or a command for it', async (name) => {
     const { simulate, rowsMin } = SIMULATIONS[name]!;

@@ -118,7 +118,14 @@ function disagreement(all: readonly (CheckedReading & Candidate)[], depth = 0): 
   const outcomes = new Set(groups.map((group) => JSON.stringify(verdicts(group, depth + 1))));
   const isOpen = all[0]!.subject.unconfirmed === all[0]!.subject.answers?.[depth]?.question;
   if (groups.length > 1 && outcomes.size === 1 && !isOpen) return disagreement(groups[0]!, depth + 1);
-  const hint = all[0]!.subject.answers?.[depth]?.question ?? 'pass the option that describes your history';
+  const question =
+    all[0]!.subject.answers?.[depth]?.question ?? 'pass the option that describes your history';
+  // If one answer alone leaves all the verdicts possible, a later question decides between them.
+  const verdictCount = (readings: typeof all) =>
+    new Set(verdicts(readings, 0).map(({ valid }) => valid)).size;
+  const hasLater = all[0]!.subject.answers?.[depth + 1] !== undefined;
+  const isLater = hasLater && !all[0]!.subject.unconfirmed && verdictCount(groups[0]!) === verdictCount(all);
+  const hint = isLater ? disagreement(groups[0]!, depth + 1).hint : question;
   // A reading that finds a use for more of the file's fields is more likely, so it is offered first.
   const omissions = ({ subject }: Candidate): number =>
     (subject.answers ?? []).filter(({ flags }) => flags.startsWith('--ignore-fields')).length;
