@@ -1040,6 +1040,12 @@ it('gives the hint for the question on which the verdicts differ', async () => {
   ]);
 });
 
+it('shows a get of null as null', async () => {
+  const { reasons } = await check(inTurn({ op: 'put', value: 'a' }, { op: 'get', value: null }));
+  expect(reasons[0]).toContain('got null');
+  expect(reasons[0]).not.toContain('""');
+});
+
 describe('a log with columns that have unknown names', () => {
   it.each(Object.keys(SIMULATIONS))('of %s has its true verdict, or a command for it', async (name) => {
     const { simulate, rowsMin } = SIMULATIONS[name]!;

@@ -197,6 +197,8 @@ function cellModel(name: string, parse: RangeParser): Model {
       return access && stepOfCell(state as string, access, op);
     },
     effect: meaning,
+    // The empty string is also the state of a missing key.
+    describeState: (state) => (state === '' ? 'empty' : formatValue(state)),
     growthText: (state) => state as string,
     describe: (op) => describe(op, [name]),
   };
@@ -246,7 +248,8 @@ function describe(op: ModelOp, names: readonly string[] = []): Wording {
   }
   if (f === 'delete') return deletionWording({ ...op, output: undefined }, at);
   if (f === 'test-and-delete') return deletionWording(op, at);
-  const what = text === undefined ? '' : ` ${formatValue(text)}`;
+  const isMissing = f === 'get' && (op.output ?? null) === null;
+  const what = text === undefined ? '' : ` ${formatValue(isMissing ? null : text)}`;
   const did = { get: 'got', put: 'put', append: 'appended' }[f];
   return { noun: `${f}${what === '' ? '' : ` of${what}`}${at}`, did: `${did}${what}${at}` };
 }
