@@ -60,7 +60,12 @@ export async function learnResources(
   const names = Object.keys(resources.given);
   const sideEffects = new SideEffects({ resources, links, signal }, isSimulated ? 'all' : renewed);
   const unread = new Map<string, Misfit | undefined>();
-  for (const name of names) unread.set(name, await misfitIn(() => sideEffects.watch(labOf(name))));
+  for (const name of names) {
+    const lab = labOf(name);
+    unread.set(name, await misfitIn(() => sideEffects.watch(lab)));
+    const harm = await misfitIn(() => sideEffects.checkReads(lab));
+    if (harm !== undefined) return afterOverwrite(harm);
+  }
   for (;;) {
     const labs = names.map(labOf);
     const findings = await learnAll(labs, unread, sideEffects, options);

@@ -194,3 +194,63 @@ it('says what a run watches, and what it does not', async () => {
       'a change to /keys or to data that the target does not describe goes unnoticed',
   ]);
 });
+
+/** Four cards. `fields` follow from the number of reads of a card by its id, including the current one. */
+function appWithReads(fields) {
+  const api = new SideEffectApi({ userRecords: 4 });
+  const state = { reads: [0, 0, 0, 0], writes: 0 };
+  const respond = (request) => {
+    const [status, body] = api.respond(request);
+    const isList = Array.isArray(body);
+    if (request.method !== 'GET') state.writes++;
+    else if (!isList && body.id <= 4) state.reads[body.id - 1]++;
+    const extend = (row) =>
+      row.id <= 4 ? { ...row, ...fields({ ...state, id: row.id, n: state.reads[row.id - 1], isList }) } : row;
+    return [status, isList ? body.map(extend) : extend(body)];
+  };
+  const check = (given) =>
+    checked({ '/cards': { example: { label: 'a' }, ...given } }, respond, { skipsPages: true });
+  return { state, respond, check };
+}
+
+it.each([
+  ['shows the new value', 1, ({ n }) => ({ unread: n === 0 })],
+  ['shows the old value', 1, ({ n, isList }) => ({ unread: n <= (isList ? 0 : 1) })],
+  ['lacks the field', 1, ({ n, isList }) => (isList ? { unread: n === 0 } : {})],
+  ['alone has the field', 1, ({ n, isList }) => (isList ? {} : { unread: n === 1 })],
+  ['changes only later records', 3, ({ n, id }) => ({ unread: id > 2 && n === 0 })],
+])('stops at the first record that it marks as read, if the read %s', async (_, id, fields) => {
+  const { check, state } = appWithReads(fields);
+  const { problem } = await check();
+  expect(problem).toContain(`the record ${id} of /cards has changed in unread when faultline read it`);
+  expect(problem).toMatch(/"unread": true\n.*mayChange: \[unread\] }$/s);
+  expect([state.writes, state.reads.filter(Boolean).length]).toEqual([0, id]);
+  expect((await appWithReads(fields).check({ mayChange: ['unread'] })).problem).toBeUndefined();
+});
+
+it.each([
+  ['views', ({ n }) => ({ views: n })],
+  ['age', ({ reads }) => ({ age: reads[0] === 0 ? 1 : 2 })],
+])('only warns that %s moves while it reads', async (field, fields) => {
+  const { problem, notes } = await appWithReads(fields).check();
+  expect(problem).toBeUndefined();
+  expect(notes).toContainEqual(expect.stringMatching(`with each read.*: ${field}$`));
+});
+
+it.each([false, true])(
+  'reports the side effect of a read in a run; a start undoes it: %s',
+  async (isUndone) => {
+    const { respond, state } = appWithReads(({ n }) => ({ unread: n === 0 }));
+    const cards = { example: { label: 'a' }, list: 'GET /cards', read: 'GET /cards/{id}' };
+    const watch = watchOf({ '/cards': cards }, respond);
+    await watch('begin');
+    const comparison = await watch('compare');
+    if (isUndone) state.reads.fill(0);
+    const { renewed } = await watch('renewal', comparison);
+    expect(comparison.harmed.map(({ record }) => record)).toEqual([
+      { resource: '/cards', id: '1', fields: ['unread'] },
+    ]);
+    expect(withoutRenewed(comparison.harmed, renewed)).toHaveLength(isUndone ? 0 : 1);
+    expect(state.reads.slice(1)).toEqual([0, 0, 0]);
+  },
+);

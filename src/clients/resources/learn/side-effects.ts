@@ -78,6 +78,12 @@ export class SideEffects {
     if (this.#renewed !== 'all') await this.#check(lab, writes, { ...options, derived: this.derived });
   }
 
+  /** Throws `DoesNotFit` if `watch` has itself changed a record. */
+  async checkReads(lab: Lab): Promise<void> {
+    if (this.#watch.hasChangedByReading(lab.name))
+      await this.check(lab, `reads of ${lab.name}`, { only: lab.name });
+  }
+
   /** Like `check`, once the check has deleted its records. The derived fields must then be as they were. */
   checkCleanUp(lab: Lab): Promise<Comparison> {
     return this.#check(lab, 'its writes and its clean-up', {});

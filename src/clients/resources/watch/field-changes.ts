@@ -14,6 +14,9 @@ export interface FieldChange {
   readonly after: unknown;
 }
 
+/** Long enough for a clock that counts seconds to move, and for a replica to catch up. */
+export const CONFIRMATION_MS = 1100;
+
 const TIME = /^(\d{4}-\d\d-\d\d([T ]\d\d:\d\d.*)?|\w{3},? .*\d\d:\d\d:\d\d.*)$/;
 const AGE = /\b(ago|just now|from now)$|^(in |about )?\d+ ?(m?s|sec|second|min|minute|h|hour|day)s?\b/i;
 const LINK = /^(https?:\/)?\/\S*$/;
@@ -34,6 +37,11 @@ export function fieldChanges(before: unknown, after: unknown, path: Path = []): 
   if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
     return before.flatMap((each, i) => fieldChanges(each, after[i], [...path, i]));
   return [{ path, field: dotted(path.filter((name) => typeof name === 'string')), before, after }];
+}
+
+/** Like `fieldChanges`, for readings that may have failed or found no record. */
+export function changesBetween(before: unknown, after: unknown): FieldChange[] {
+  return before && after ? fieldChanges(before, after) : [];
 }
 
 /** Whether one of the names is the field, or an object that contains it. */

@@ -14,7 +14,7 @@ import {
   type Renewal,
   type StoreTrace,
 } from './comparison.ts';
-import { contentOf, type FieldChange, isAmong, isSame } from './field-changes.ts';
+import { CONFIRMATION_MS, contentOf, type FieldChange, isAmong, isSame } from './field-changes.ts';
 import { type Access, readList } from './record-reader.ts';
 import { acceptedFields } from './sources.ts';
 import { type Difference, type Differences, WatchedResource } from './watched-resource.ts';
@@ -28,8 +28,6 @@ export interface CompareOptions {
   readonly derived?: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Long enough for a clock that counts seconds to move, and for a replica to catch up. */
-const CONFIRMATION_MS = 1100;
 const SHOWN_FIELDS_MAX = 20;
 
 export class RecordWatch {
@@ -52,6 +50,18 @@ export class RecordWatch {
       );
     if (isRead) this.#covered.push(source.resource);
     if (length > 0) this.#watched.push(watched);
+    const restless = [...watched.restless].filter((field) => !isAmong(field, source.mayChange));
+    if (restless.length > 0)
+      this.#notes.add(
+        `${source.resource}: these fields of existing records change with each read by faultline, or by ` +
+          `themselves, so they are not watched: ${access.resources.session.shown(restless.join(', '))}`,
+      );
+  }
+
+  hasChangedByReading(resource: string): boolean {
+    return this.#watched.some(
+      ({ source, originals }) => source.resource === resource && originals.some((each) => each.readChanges),
+    );
   }
 
   /** Says what is watched, because a run without a report of harm might pass for proof that it did none. */
@@ -139,11 +149,15 @@ async function undoneChanges(
   changed: readonly HarmedRecord[],
 ): Promise<string[]> {
   const watched = new WatchedResource(source, () => false);
-  if (!(await watched.begin(access)) || watched.idPath !== source.idPath) return [];
+  // A read may change a record, so it must not reach one that is still intact.
+  const changedIds = changed.map(({ id }) => id);
+  if (!(await watched.begin(access, changedIds)) || watched.idPath !== source.idPath) return [];
   const now = new Map(watched.originals.map((each) => [each.id, each]));
   if (now.size > 0 && !ids.some((id) => now.has(id))) return [source.resource];
   const isUndone = ({ id, changes }: HarmedRecord): boolean =>
-    changes!.every(({ path, after }) => {
+    changes!.every(({ path, field, after }) => {
+      // A read can repeat its side effect only on a record that was restored.
+      if (now.get(id)?.readChanges?.some((each) => each.field === field)) return true;
       const values = [now.get(id)?.row, now.get(id)?.detail].map((view) => partAt(view, path));
       const shown = values.filter((value) => value !== undefined);
       return shown.length > 0 && !shown.some((value) => isSame(value, after));
@@ -184,14 +198,15 @@ function harmedRecord(
   const shown = [...lines.slice(0, SHOWN_FIELDS_MAX), ...(more > 0 ? [`and ${more} more fields`] : [])];
   const { example, mayChange: _, ...others } = given[record.resource]!;
   const entry = `example: ${session.shown(jsonText(example))}${Object.keys(others).length > 0 ? ', …' : ''}`;
+  const cause = original.readChanges ? ' when faultline read it by its id' : '';
   return {
     record,
     resource: record.resource,
     id: original.id,
     changes,
-    mayBeDerived: changes?.every((each) => !watched.isWritten(each)) ?? false,
+    mayBeDerived: !original.readChanges && (changes?.every((each) => !watched.isWritten(each)) ?? false),
     given: { entry, mayChange: acceptedFields(given[record.resource]!) },
-    text: [`${changeText(record)}; it had:`, ...shown.map((line) => `  ${line}`)].join('\n'),
+    text: [`${changeText(record)}${cause}; it had:`, ...shown.map((line) => `  ${line}`)].join('\n'),
     content: watched.contentOf(original.row),
   };
 }

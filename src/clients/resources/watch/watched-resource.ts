@@ -8,7 +8,8 @@ import { dotted, leavesIn, type Path, partAt, ranked } from '../learn/json-searc
 import { isMarkOfAnyRun } from '../marks.ts';
 import { fieldAt } from '../paths.ts';
 import type { RecordSource } from './comparison.ts';
-import { contentOf, type FieldChange, fieldChanges } from './field-changes.ts';
+import { changesBetween, contentOf, type FieldChange, fieldChanges } from './field-changes.ts';
+import { ReadEffects } from './read-effects.ts';
 import { type Access, type Listing, readList, readRecord } from './record-reader.ts';
 
 export interface Original {
@@ -17,6 +18,8 @@ export interface Original {
   readonly row: unknown;
   /** The record as a read showed it, if that has more than the list. */
   detail?: unknown;
+  /** What faultline's first read by id has changed. `row` and `detail` show the state after it. */
+  readonly readChanges?: readonly FieldChange[] | undefined;
   /** The length of the shortest list that lacked the record. */
   missingAtLength?: number;
 }
@@ -47,7 +50,7 @@ export class WatchedResource {
   /** The list was too long to watch all of its records. */
   isPartial = false;
   /** The fields that have changed between two readings without a write. */
-  readonly #restless = new Set<string>();
+  readonly restless = new Set<string>();
   /** The fields that a read shows otherwise than the list does. */
   readonly #abridged = new Set<string>();
   /** The names of the example's fields. */
@@ -64,32 +67,45 @@ export class WatchedResource {
     this.#wholeLength = source.wholeLength;
   }
 
-  /** Reads everything twice, which shows the fields that change by themselves or by being read. */
-  async begin(access: Access): Promise<boolean> {
+  /**
+   * Reads everything twice, which shows the fields that change by themselves or by being read. With `ids`,
+   * only those records are read by id.
+   */
+  async begin(access: Access, ids?: readonly string[]): Promise<boolean> {
     const first = await readList(access, this.source);
     if (first === undefined) return false;
     const rows = this.#ofUser(first).slice(0, WATCHED_MAX);
     if (rows.length === 0) return true;
     const [likeliest] = this.#idPaths(rows);
     this.#idPath = likeliest;
-    await this.#findRead(access, rows[0]);
-    const details = await this.#details(access, rows);
+    const listed = this.#byId(rows);
+    const effects = new ReadEffects(listed, {
+      list: () => readList(access, this.source).then((each) => each && this.#byId(this.#ofUser(each))),
+      read: (id) => this.#readOne(access, listed.get(id)),
+      mayChange: this.source.mayChange,
+      signal: access.signal,
+    });
+    const readable = rows.filter((row) => ids?.includes(this.#idOf(row)) ?? true);
+    const details = await this.#details(access, readable, effects);
     const second = await readList(access, this.source);
     if (second === undefined) return false;
     const again = this.#ofUser(second);
+    await effects.review(this.#byId(again));
+    for (const field of effects.noise) this.restless.add(field);
     // A counter is unique by chance, but does not name a record twice.
     this.#idPath = this.#idPaths(rows).find((path) => {
       const values = new Set(again.map((row) => jsonText(fieldAt(row, path) ?? null)));
       return 2 * rows.filter((row) => values.has(jsonText(fieldAt(row, path)))).length > rows.length;
     });
-    if (this.#idPath !== likeliest) this.#read = undefined;
+    if (this.#idPath !== likeliest || effects.changes.size > 0) this.#read = undefined;
     const now = this.#byId(again);
     this.originals = [...this.#byId(rows)].flatMap(([id, row]) => {
       if (!now.has(id)) return [];
-      this.ignore(fieldChanges(row, now.get(id)));
+      const readChanges = effects.changes.get(String(likeliest && fieldAt(row, likeliest)));
+      if (readChanges === undefined) this.ignore(fieldChanges(row, now.get(id)));
       const detail = this.#read && details.get(id);
       for (const { field } of detail ? fieldChanges(now.get(id), detail) : []) this.#abridged.add(field);
-      return [{ id, row: now.get(id), detail }];
+      return [{ id, row: now.get(id), detail, readChanges }];
     });
     this.isPartial = again.length > WATCHED_MAX || !second.isFinished;
     this.#wholeLength = Math.max(this.#wholeLength, second.rows.length);
@@ -97,7 +113,7 @@ export class WatchedResource {
   }
 
   ignore(changes: readonly FieldChange[]): void {
-    for (const { field } of changes) this.#restless.add(field);
+    for (const { field } of changes) this.restless.add(field);
   }
 
   async compare(access: Access, readsDetails: boolean): Promise<Differences> {
@@ -139,16 +155,16 @@ export class WatchedResource {
   }
 
   #difference(original: Original, row: unknown, detail: unknown): Difference {
-    const between = (before: unknown, after: unknown): FieldChange[] =>
-      before && after ? fieldChanges(before, after) : [];
     // Only the fields that the list and a read show alike can be compared across the two.
-    const across = between(original.row, row === undefined && !original.detail && detail).filter(
+    const across = changesBetween(original.row, row === undefined && !original.detail && detail).filter(
       ({ field, before, after }) => !this.#abridged.has(field) && before !== undefined && after !== undefined,
     );
-    const all = [...between(original.row, row), ...between(original.detail, detail), ...across];
-    const changes = [...new Map(all.map((each) => [each.field, each])).values()].filter(
-      ({ field }) => !this.#restless.has(field),
-    );
+    const all = [...changesBetween(original.row, row), ...changesBetween(original.detail, detail), ...across];
+    const counted = [
+      ...all.filter(({ field }) => !this.restless.has(field)),
+      ...(original.readChanges ?? []),
+    ];
+    const changes = [...new Map(counted.map((each) => [each.field, each])).values()];
     // A record of the test has taken the id, so the user needs all earlier values.
     const isReplaced =
       changes.some((each) => this.isWritten(each) && this.#hasTag(each.after)) &&
@@ -204,9 +220,12 @@ export class WatchedResource {
     return byId;
   }
 
-  /** A request counts as the read if its response has the values of the row, perhaps inside an envelope. */
-  async #findRead(access: Access, row: unknown): Promise<void> {
-    if (this.#idPath === undefined) return;
+  /**
+   * A request counts as the read if its response has the values of the row, perhaps inside an envelope.
+   * Returns the record as that response shows it.
+   */
+  async #findRead(access: Access, row: unknown): Promise<unknown> {
+    if (this.#idPath === undefined) return undefined;
     const leaves = leavesIn(row).filter(({ value }) => value !== null);
     for (const steps of this.source.reads) {
       const body = await readRecord(access, this.source, steps, fieldAt(row, this.#idPath));
@@ -218,17 +237,25 @@ export class WatchedResource {
       const [path] = ranked([...distinct.values()], (root) => -shared(root));
       if (shared(path!) === 0) continue;
       this.#read = { steps, path: path! };
-      return;
+      return partAt(body, path!);
     }
+    return undefined;
   }
 
-  async #details(access: Access, rows: readonly unknown[]): Promise<Map<string, unknown>> {
+  /** Stops at the first record that a read has changed. */
+  async #details(
+    access: Access,
+    rows: readonly unknown[],
+    effects: ReadEffects,
+  ): Promise<Map<string, unknown>> {
     const details = new Map<string, unknown>();
-    for (const row of rows.slice(0, DETAILS_MAX)) {
-      const [first, second] = [await this.#readOne(access, row), await this.#readOne(access, row)];
+    for (const [i, row] of rows.slice(0, DETAILS_MAX).entries()) {
+      const first = await (i === 0 ? this.#findRead(access, row) : this.#readOne(access, row));
+      const second = await this.#readOne(access, row);
       if (!first || !second) continue;
-      this.ignore(fieldChanges(first, second));
       details.set(this.#idOf(row), second);
+      await effects.add(this.#idOf(row), [first, second]);
+      if (effects.changes.size > 0) break;
     }
     return details;
   }
