@@ -37,6 +37,12 @@ it.each([
   expect(isLiveness(anomalies[0].type)).toBe(true);
 });
 
+it('a node that following clients have left is no outage, but one that still leads is', () => {
+  const failure = ({ atS, node }) => node === 'n2' && atS >= 8 && THROWN;
+  expect(check(failure, { followedNodes: ['n1'] }).valid).toBe(true);
+  expect(check(failure, { followedNodes: ['n1', 'n2'] }).valid).toBe(false);
+});
+
 it('a run that was cut short does not show that an outage lasts until the end', () => {
   const isDown = ({ atS, node }) => node === 'n2' && atS >= 8 && THROWN;
   expect(check(isDown, { isCutShort: true }).valid).toBe('unknown');

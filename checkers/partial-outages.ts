@@ -64,7 +64,7 @@ const plugin: CheckerPlugin = {
 export default plugin;
 
 function check(history: History, context: CheckContext, boundNs: number): CheckResult {
-  const { faults, isCutShort, mayBeOverloaded } = context;
+  const { faults, isCutShort, mayBeOverloaded, followedNodes } = context;
   const liveness = new Liveness(history, faults);
   if (!liveness.requests.some(({ outcome }) => outcome === 'ok'))
     return nothingExamined(NAME, 'operations', 'no operation succeeded');
@@ -73,7 +73,9 @@ function check(history: History, context: CheckContext, boundNs: number): CheckR
   const period = withoutAbandoned(liveness.periods.at(-1)!);
   const warmUpNs = mayBeOverloaded ? liveness.warmUpNs(boundNs) : 0;
   const lastServedNs = period.requests.findLast(isServed)?.invokedNs ?? -Infinity;
-  const outages = [...liveness.nodes(), ...liveness.functions(({ response }) => isDeliberate(response))]
+  // The failures of a former leader end because its clients have left, so no response can follow them.
+  const nodes = liveness.nodes().filter(({ name }) => followedNodes?.includes(name) ?? true);
+  const outages = [...nodes, ...liveness.functions(({ response }) => isDeliberate(response))]
     .filter(({ firstServedNs }) => firstServedNs < Infinity)
     .flatMap((part) => lastingOutage(part, period) ?? [])
     // If nothing else responds either, the whole system is down.

@@ -2,6 +2,7 @@
 
 import type { LogLine } from '../core/cluster.ts';
 import { messageOf } from '../core/errors.ts';
+import { lastLeaders } from '../core/failover/leadership.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import type { History } from '../core/history/history.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
@@ -36,6 +37,7 @@ export function runCheckers(
     stepsMax: STEPS_MAX,
     isCutShort,
     mayBeOverloaded,
+    ...(evidence?.followsLeader && { followedNodes: lastLeaders(evidence.leaderships) }),
     ...(logs === undefined ? {} : { logs }),
   };
   const hasMainChecker = checkers.some(({ isAuxiliary }) => !isAuxiliary);

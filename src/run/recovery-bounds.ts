@@ -127,7 +127,11 @@ function runDeadlines({ scenario, evidence }: RunRecord, liveness: Liveness): De
     return new Deadlines(liveness, liveness.services(), () => undefined);
   const nodes = scenario.clientNodes ?? scenario.nodeNames ?? nodeIds(scenario.nodes);
   const entrance = ({ process }: ClientRequest) => nodes[(process % scenario.concurrency) % nodes.length];
-  return new Deadlines(liveness, servingParts(liveness, evidence.isExternal), entrance);
+  return new Deadlines(
+    liveness,
+    servingParts(liveness, evidence.isExternal && !evidence.followsLeader),
+    entrance,
+  );
 }
 
 function judgedBounds(scenario: Scenario, deadlines: Deadlines): JudgedBound[] {

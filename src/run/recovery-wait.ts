@@ -10,7 +10,7 @@ import type { TimedRecord } from './final-anomalies.ts';
 import { RecoveryExtension, type RunSoFar } from './recovery-extension.ts';
 import { RecoveryPeriods } from './recovery-periods.ts';
 import { ShortRecovery } from './short-recovery.ts';
-import { isExternal, nodeResults, type System } from './system.ts';
+import { isExternal, leaderEvidence, nodeResults, type System } from './system.ts';
 import { verdictOfRun } from './verdict.ts';
 
 const NO_FINAL_READS = 'the run skipped its final reads, because it had already failed';
@@ -110,7 +110,12 @@ export class RecoveryWait {
   #runSoFar(): RunSoFar | undefined {
     const system = this.#system;
     const { history, logs } = system.journal;
-    const evidence = { historyLines: history.length, logLines: logs.length, isExternal: isExternal(system) };
+    const evidence = {
+      historyLines: history.length,
+      logLines: logs.length,
+      isExternal: isExternal(system),
+      ...leaderEvidence(system, Infinity),
+    };
     if (!isCheckable(evidence, countOutcomes(history))) return undefined;
     const faults = system.journal.faults();
     return {

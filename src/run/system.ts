@@ -1,4 +1,5 @@
 /** A started cluster with its journal, and the ways in which any phase can end the run on it early. */
+
 import { describeUserError } from '../catalog/user-stack.ts';
 import type { Cluster } from '../core/cluster.ts';
 import { FaultlineError } from '../core/errors.ts';
@@ -9,7 +10,9 @@ import { unexcused } from '../core/node-exits.ts';
 import { NodeFailure } from '../core/node-failure.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
-import { traitsOf } from '../target/kinds.ts';
+import { clusterOf } from '../target/cluster-declaration.ts';
+import { isServer, traitsOf } from '../target/kinds.ts';
+import { reportsLeader } from '../target/server-target.ts';
 import { withClientAssertions } from './assertions.ts';
 import { exitResults, nounOf, protocolResult } from './cluster-results.ts';
 import { testedFromNs } from './early-exits.ts';
@@ -74,4 +77,17 @@ export function nodeResults(system: System, faults: readonly FaultRecord[]): Che
   const exits = unexcused(cluster.exits, faults, parts.nemeses);
   const ofExits = exitResults(exits, testStartNs(system), nounOf(parts.target.plugin));
   return [...ofExits, cluster.invariants].filter((each) => each !== undefined);
+}
+
+/** What the run has observed of its servers' leaders until `endMs`. */
+export function leaderEvidence({ parts, journal }: System, endMs: number): Partial<RunEvidence> {
+  const target = parts.target.plugin;
+  if (!isServer(target) || !reportsLeader(target)) return {};
+  const leaderships = journal.observedLeaders.before(endMs);
+  const { leader, followLeader } = clusterOf(target) ?? {};
+  return {
+    leaderships,
+    ...(leader && { declaresLeader: true }),
+    ...(followLeader && { followsLeader: true }),
+  };
 }

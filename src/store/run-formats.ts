@@ -289,6 +289,7 @@ const leaderships = v.optional(
 const evidence = v.object({
   leaderships,
   declaresLeader: v.optional(v.literal(true)),
+  followsLeader: v.optional(v.literal(true)),
   userFileCopies: v.optional(v.nullable(string)),
   changedRecords: v.optional(
     v.array(v.object({ resource: string, id: string, fields: v.optional(strings) })),

@@ -54,6 +54,11 @@ export class LeadershipLog {
   }
 }
 
+/** The nodes that still led at the end of the run. */
+export function lastLeaders(periods: readonly LeaderPeriod[] = []): NodeId[] {
+  return periods.filter(({ untilMs }) => untilMs === null).map(({ node }) => node);
+}
+
 /** The leaderships that the role events in these lines show. */
 export function loggedLeaderships(logs: readonly LogLine[]): LeaderPeriod[] {
   const log = new LeadershipLog();

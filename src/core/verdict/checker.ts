@@ -22,6 +22,8 @@ export interface CheckContext {
   readonly isCutShort?: boolean;
   /** The run was on a real deployment, where a busy machine can make a correct system slow. */
   readonly mayBeOverloaded?: boolean;
+  /** Set if the clients follow the leader: the nodes that led at the end, which alone still got requests. */
+  readonly followedNodes?: readonly string[];
 }
 
 export interface Checker {

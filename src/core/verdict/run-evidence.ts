@@ -26,6 +26,8 @@ export interface RunEvidence {
   readonly leaderships?: readonly LeaderPeriod[];
   /** The target's cluster declaration has `leader`. */
   readonly declaresLeader?: true;
+  /** The clients went to the leader, and so stopped using a node once it no longer led. */
+  readonly followsLeader?: true;
   /** Why the system did not start. */
   readonly notReady?: string;
   /** The user ended the run early. */

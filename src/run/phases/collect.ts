@@ -9,16 +9,13 @@ import type { RunEvidence } from '../../core/verdict/run-evidence.ts';
 import type { Counts } from '../../core/verdict/run-result.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { noteInput } from '../../input-files.ts';
-import { clusterOf } from '../../target/cluster-declaration.ts';
-import { isServer } from '../../target/kinds.ts';
-import { reportsLeader } from '../../target/server-target.ts';
 import { countOutcomes } from '../analysis.ts';
 import { blindSelectors } from '../blind-selectors.ts';
 import { recordEvidence } from '../changed-records.ts';
 import { checkersOf } from '../checkers.ts';
 import { loadChecks } from '../checks.ts';
 import { withMissedRoles } from '../missed-roles.ts';
-import { isExternal, nodeResults, type RunEnd, type System } from '../system.ts';
+import { isExternal, leaderEvidence, nodeResults, type RunEnd, type System } from '../system.ts';
 import type { CollectedRecord } from './analyze.ts';
 import type { Round } from './recover.ts';
 
@@ -93,18 +90,11 @@ function runEvidence(system: System, { load, end }: Round): RunEvidence {
     ...(history.notation !== undefined && { notation: history.notation }),
     ...withoutEmptyFields({ blindSelectors: blindSelectors(system.scenario, system.parts) }),
     ...(incomplete !== undefined && { incomplete }),
-    ...leaderEvidence(system, end),
+    ...leaderEvidence(system, end.durationMs),
     ...gaps,
     ...(signal?.aborted && { interrupted: true }),
     ...(fittedRate !== undefined && { fittedRate }),
   };
-}
-
-function leaderEvidence({ parts, journal }: System, { durationMs }: RunEnd): Partial<RunEvidence> {
-  const target = parts.target.plugin;
-  if (!isServer(target) || !reportsLeader(target)) return {};
-  const leaderships = journal.observedLeaders.before(durationMs);
-  return { leaderships, ...(clusterOf(target)?.leader !== undefined && { declaresLeader: true }) };
 }
 
 function withoutEmptyFields(stored: Partial<Record<keyof RunEvidence, unknown>>): Partial<RunEvidence> {
