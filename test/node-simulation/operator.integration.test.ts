@@ -62,6 +62,13 @@ describe('membership', () => {
     expect(faults[0].evidence.joined).toEqual(['db-1']);
   });
 
+  it('starts a node whose beforeJoin does not yet make it a member', async () => {
+    const steps = "beforeJoin: { request: GET /members, on: peer }\njoin: { request: 'POST /add/{id}' }";
+    const { valid, reasons, faults } = await runCluster({ edit: [/beforeJoin.*/, steps], faults: REMOVAL });
+    expect(valid, reasons.join()).toBe(true);
+    expect(faults[0].evidence.joined).toEqual(['db-1']);
+  });
+
   it('is unknown, and quotes the step, if a node cannot rejoin', async () => {
     const { valid, reasons } = await runCluster({ mode: 'breaks', faults: REMOVAL, rate: 2 });
     expect(valid).toBe('unknown');

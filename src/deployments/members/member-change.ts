@@ -78,7 +78,7 @@ export class MemberChange {
       await withProcesses((process) => process.start([node]));
     }
     if (this.stage === 'started') {
-      // After `beforeJoin` the node is a member already, so that says nothing about `join`.
+      // After `beforeJoin` the node may be a member already, so that says nothing about `join`.
       if (join !== undefined) await this.#perform('join', beforeJoin === undefined ? true : undefined);
       this.stage = 'joined';
     }
@@ -103,7 +103,8 @@ export class MemberChange {
       const failure = await this.#run(field);
       if (failure !== undefined) throw new Error(failure.message);
       // A node that is cut off may report that it has left, although no other node has noticed.
-      if (outcome !== undefined) await this.#confirm(outcome);
+      // `beforeJoin` makes the node a member in some systems, and only clears its way in others.
+      if (outcome !== undefined && field !== 'beforeJoin') await this.#confirm(outcome);
     }
     this.#uncertain = undefined;
   }

@@ -79,7 +79,8 @@ export class ServerMembers implements MemberFaults {
       await this.#request(wish, [node], limitMs);
       this.rehearsedMs[wish] = this.#changes.get(node)!.tookMs[wish];
       if (this.#changes.get(node)!.stage === (wish === 'leave' ? 'removed' : 'member')) continue;
-      const mayNeedWipe = wish === 'join' && (cluster.declaration.rejoinWith ?? 'either') === 'either';
+      const hasStarted = ['started', 'joined'].includes(this.#changes.get(node)!.stage);
+      const mayNeedWipe = hasStarted && (cluster.declaration.rejoinWith ?? 'either') === 'either';
       const advice = mayNeedWipe ? '; if it cannot keep its old disk, declare rejoinWith: empty-disk' : '';
       const what = wish === 'leave' ? `the removal of ${node}` : `the return of ${node} to the cluster`;
       throw rehearsalError(this.#host, what, this.#problem + advice);
