@@ -31,13 +31,22 @@ const TARGETS: Readonly<Record<string, string>> = {
   succession: 'isolates each new leader soon after its election, while the previous one rejoins',
 };
 
+/** Node selectors that are no shapes. They apply only if they are named. */
+const ISOLATED: Readonly<Record<string, string>> = {
+  follower: 'one node that is not the leader against all others (only if named)',
+  primaries: 'every node that claims to be the leader against the rest (only if named)',
+};
+
 /** Half of the partitions are followed by the next one at once, so that no node has time to catch up. */
 const SHIFT_RATIO = 0.5;
 
 /** An endless series of partitions, each followed by its heal. */
 function partitions(options: NemesisOptions): GeneratorLike {
   const { targets, parameters = {} } = options;
-  const shapes = selectorsFrom(targets, TARGETS);
+  const shapes = selectorsFrom(
+    targets,
+    targets.some((each) => each in ISOLATED) ? { ...TARGETS, ...ISOLATED } : TARGETS,
+  );
   return (context: Context) => {
     const aimed = aimedLinks(parameters, context.cluster);
     if (aimed !== undefined) return [{ f: BEGIN, value: { shape: 'given', ...aimed } }, once(end)];
@@ -48,7 +57,12 @@ function partitions(options: NemesisOptions): GeneratorLike {
     // Shrinking may have removed nodes that the chosen shapes need.
     const shape = context.random.pick(possible.length > 0 ? possible : ['one']);
     if (shape === 'succession') return new BeginSuccession();
-    return [{ f: BEGIN, value: faultValue(chooseCut(shape, context)) }, once(end)];
+    const { cluster, random } = context;
+    const cut =
+      shape in ISOLATED
+        ? split(shape, victims(shape, cluster, random), idsOf(cluster))
+        : chooseCut(shape, context);
+    return [{ f: BEGIN, value: faultValue(cut) }, once(end)];
   };
 }
 
@@ -73,8 +87,12 @@ const partition: Nemesis = {
   needs: ['net.partition'],
   faults: [{ begin: BEGIN, end: END, kind: 'partition' }],
   endsTogether: true,
-  targets: { ...TARGETS, [CLIENTS_TARGET]: 'the clients against some nodes, and no other shape' },
-  optInTargets: [CLIENTS_TARGET],
+  targets: {
+    ...TARGETS,
+    ...ISOLATED,
+    [CLIENTS_TARGET]: 'the clients against some nodes, and no other shape',
+  },
+  optInTargets: [...Object.keys(ISOLATED), CLIENTS_TARGET],
   targetNeeds: { [CLIENTS_TARGET]: 'net.clients' },
   parameters: LINK_PARAMETERS,
   uses: ['net.clients'],

@@ -21,6 +21,7 @@ it.each([
   ['leader: { log: LEADING }', /until/],
   ["leader: { log: '(', until: x }", /leader.log is no regular expression/],
   ["leader: { request: GET /, contains: '{hots}' }", /unknown placeholder "hots"/],
+  ['leader: { run: cli -h {host} role }', /quote the text that has \{host\}/],
   ['members: [n4]', /unknown member "n4"/],
   ['followLeader: true', /followLeader needs "leader"/],
   ['join: join {peer.host}', /join runs only after "init" or "leave"/],

@@ -121,7 +121,9 @@ export function syntaxError(
     const found = pattern.exec(lines);
     if (found !== null) return errorAt(start + found.index, cause);
   }
-  return errorAt(pos[0], message);
+  const unquoted = /[[{].*(\{[\w.|-]+\})/.exec(lines.replace(/'[^'\n]*'|"[^"\n]*"/g, ''))?.[1];
+  const advice = `quote the text that has ${unquoted}; inside [ ] or { }, YAML reads it as a map`;
+  return errorAt(pos[0], unquoted === undefined ? message : advice);
 }
 
 function readText(file: string, option: string): string {

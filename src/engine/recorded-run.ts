@@ -91,6 +91,12 @@ export async function recordedRun(request: RecordingRequest, context: Context): 
       closeQuietly(writer);
     });
     return await recorded.catch((thrown) => {
+      if (thrown instanceof BadInputError && thrown.code === 'bad-cluster')
+        throw new BadInputError(
+          thrown.code,
+          `${thrown.message}\nthe nodes' logs are in ${path.relative('', writer.dir)}`,
+          thrown,
+        );
       const isMisfit = thrown instanceof BadInputError && thrown.code === 'client-misfit';
       const isRejected = isMisfit || lackingCapabilities(thrown).length > 0;
       // The message has the whole finding, and a run without operations has nothing to show.

@@ -82,9 +82,18 @@ it.each([
   expect(exitCode).toBe(254);
 });
 
+it('isolates only followers if a partition is aimed at them', async () => {
+  const options = '--nemesis partition --nemesis-targets follower --nemesis-interval 0.1';
+  const { history } = await run({ ...FORMATION, leader: BY_REQUEST, followLeader: true }, options);
+  const isolated = history().flatMap(({ f, value }) => (f === 'start-partition' ? value.nodes : []));
+  expect(isolated).not.toEqual([]);
+  expect(isolated).not.toContain('n2');
+});
+
 it('shows the response of a step that keeps failing', async () => {
   const { exitCode, output } = await run({ ...FORMATION, join: { request: 'PUT /join/{index}' } });
   expect(output).toContain('join: "PUT /join/{index}" on n2 failed, with the status 404: no such route');
+  expect(output).toContain('last log lines of n1: now FOLLOWING');
   expect(exitCode).toBe(254);
 });
 

@@ -13,8 +13,9 @@ export interface Total {
   readonly unit: '' | 'ms';
 }
 
-/** Process ids, ratios, previous values and points in time cannot be summed. Other fields count the hits. */
-const ONE_BY_ONE = /\bpids?$|Ratio$|BeforeMs$|retransmitsAtMs$|^laterHits$|^startupMs$|awaitedDependencies$/i;
+/** Process ids, ratios, passing states and points in time cannot be summed. Other fields count the hits. */
+const ONE_BY_ONE =
+  /\bpids?$|Ratio$|BeforeMs$|retransmitsAtMs$|^(laterHits|startupMs|unanswered)$|awaitedDependencies$/i;
 const OBSTACLE = /^(unsupported|error|reason)$|Failed$/;
 
 /** In the order in which the evidence first names them. */

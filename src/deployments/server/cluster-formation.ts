@@ -14,7 +14,10 @@ const REJECTIONS: readonly unknown[] = [126, 127, 400, 401, 403, 404, 405];
 /** A server that is still starting may reject a correct step. */
 const REJECTED_MS_MAX = 10_000;
 
-type Limits = Pick<Polling, 'timeoutS' | 'clock' | 'isAbandoned'>;
+interface Limits extends Pick<Polling, 'timeoutS' | 'clock' | 'isAbandoned'> {
+  /** Describes the end of each node's log. The check of the client stores no logs. */
+  lastLines(): readonly string[];
+}
 
 /** Resolves to what is wrong, if anything, and says whether the system has rejected the attempt. */
 type Attempt = () => Promise<{ readonly problem: string; readonly isRejected: boolean } | undefined>;
@@ -64,5 +67,8 @@ async function retry(attempt: Attempt, silence: string, limits: Limits): Promise
   const problem = await poll({ ...limits, check, silence, isAbandoned: () => isAbandoned() || isHopeless() });
   if (problem === undefined || isAbandoned()) return;
   const wait = isHopeless() ? '' : ` within ${timeoutS} s (readyTimeoutS)`;
-  throw new BadInputError('bad-cluster', `the cluster did not form${wait}; ${problem}`);
+  throw new BadInputError(
+    'bad-cluster',
+    [`the cluster did not form${wait}; ${problem}`, ...limits.lastLines()].join('\n'),
+  );
 }

@@ -179,7 +179,7 @@ export class ServerAccess {
     const { target, nodes, workload } = this.#options;
     this.#leaderProbe?.start(nodes);
     const isAbandoned = (): boolean => this.#isClosed || this.#options.exits().length > 0;
-    const limits = { timeoutS, clock: this.#clock, isAbandoned };
+    const limits = { timeoutS, clock: this.#clock, isAbandoned, lastLines: () => this.lastLines(nodes) };
     if (this.cluster !== undefined) await initialize(this.cluster, limits);
     // A module's `setUp` may create what has the leader, such as a stream.
     await this.#runSetUp('setUp', () => target.setUp?.(nodes));
