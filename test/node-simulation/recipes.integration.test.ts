@@ -32,7 +32,8 @@ it('delays the burst until the election, and finds the replicas whatever their r
     dependencies: [],
   });
   const { recipes } = ownRoles.search;
-  expect(recipes).toEqual(oneRole.search.recipes);
+  // Only the target with one role reports its leader, which that recipe needs.
+  expect(recipes).toEqual(oneRole.search.recipes.filter(({ name }) => name !== 'failover'));
   expect(untriedText(ownRoles)).toBe(`; ${recipes.length - 1} of ${recipes.length} recipes not tried`);
   expect(searchLines(ownRoles).join('\n')).toMatch(/ran: burst×2\n.*not tried .*leader-partitions/);
 });
