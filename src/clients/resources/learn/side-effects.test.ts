@@ -222,7 +222,7 @@ it.each([
 ])('stops at the first record that it marks as read, if the read %s', async (_, id, fields) => {
   const { check, state } = appWithReads(fields);
   const { problem } = await check();
-  expect(problem).toContain(`the record ${id} of /cards has changed in unread when faultline read it`);
+  expect(problem).toContain(`the record ${id} of /cards has changed in unread after faultline had only read`);
   expect(problem).toMatch(/"unread": true\n.*mayChange: \[unread\] }$/s);
   expect([state.writes, state.reads.filter(Boolean).length]).toEqual([0, id]);
   expect((await appWithReads(fields).check({ mayChange: ['unread'] })).problem).toBeUndefined();
@@ -230,11 +230,70 @@ it.each([
 
 it.each([
   ['views', ({ n }) => ({ views: n })],
-  ['age', ({ reads }) => ({ age: reads[0] === 0 ? 1 : 2 })],
+  ['age', ({ reads }) => ({ age: reads[0] })],
 ])('only warns that %s moves while it reads', async (field, fields) => {
   const { problem, notes } = await appWithReads(fields).check();
   expect(problem).toBeUndefined();
   expect(notes).toContainEqual(expect.stringMatching(`with each read.*: ${field}$`));
+});
+
+/** Six unread cards in threads of two. `onGet` gets the cards of a response once that has been built. */
+function mailbox(onGet, list = 'whole') {
+  const api = new SideEffectApi({ userRecords: 6, list });
+  const state = { seen: new Set(), gone: new Set(), writes: 0 };
+  const respond = (request) => {
+    const [status, body] = api.respond(request);
+    const isList = Array.isArray(body);
+    if (request.method !== 'GET') state.writes++;
+    if (state.gone.has(body.id)) return [404, { error: 'not found' }];
+    const shown = [body].flat().filter(({ id }) => !state.gone.has(id));
+    const rows = shown.map((row) => (row.id <= 6 ? { ...row, seen: state.seen.has(row.id) } : row));
+    const ids = rows.map(({ id }) => id).filter((id) => id <= 6);
+    onGet({ ...state, ids, isList });
+    return [status, isList ? rows : rows[0]];
+  };
+  const check = (given) =>
+    checked({ '/cards': { example: { label: 'a' }, ...given } }, respond, { skipsPages: true });
+  return { state, check };
+}
+
+const addAll = (set, ids) => ids.map((id) => set.add(id));
+const namedIn = (problem) => [...problem.matchAll(/^the record (\d+)/gm)].map(([, id]) => Number(id));
+
+it.each([
+  ['a read deletes its record', [3], ({ gone, ids: [id], isList }) => !isList && id > 2 && gone.add(id)],
+  ['a read deletes another record', [6], ({ gone, ids: [id], isList }) => !isList && id && gone.add(7 - id)],
+  ['the list consumes its records', [1, 2, 3, 4, 5, 6], ({ gone, ids }) => addAll(gone, ids)],
+])('stops before its first write if %s', async (_, ids, onGet) => {
+  const { check, state } = mailbox(onGet);
+  const { problem } = await check();
+  expect([namedIn(problem), [...state.gone], state.writes]).toEqual([ids, ids, 0]);
+  expect(problem).toContain(`"label": "private ${ids[0] - 1}"`);
+  expect(problem).toMatch(/is gone after faultline had only read.*mayChange: true }$/s);
+});
+
+const marksThread = ({ seen, ids: [id], isList }) => !isList && id > 2 && addAll(seen, [id, id + 1]);
+const marksFrom =
+  (first) =>
+  ({ seen, ids }) =>
+    ids.map((id) => id >= first && seen.add(id));
+
+it.each([
+  ['a read marks its thread', [3, 4], 'whole', marksThread],
+  ['the list marks its records', [1, 2, 3, 4, 5, 6], 'whole', marksFrom(1)],
+  ['the list marks its first page', [1, 2, 3], 'pages', marksFrom(1)],
+  ['the list marks only a later page', [4, 5, 6], 'pages', marksFrom(4)],
+])('names each changed record if %s', async (_, ids, list, onGet) => {
+  const { check, state } = mailbox(onGet, list);
+  const { problem } = await check();
+  expect([namedIn(problem), [...state.seen], state.writes]).toEqual([ids, ids, 0]);
+  expect(problem).toMatch(/"seen": false\n.*mayChange: \[seen\] }$/s);
+  expect((await mailbox(onGet, list).check({ mayChange: ['seen'] })).problem).toBeUndefined();
+});
+
+it('does not take a field for noise that each list changes in one more record', async () => {
+  const { check } = mailbox(({ seen, isList }) => isList && seen.add(seen.size + 1));
+  expect((await check()).problem).toContain('the record 1 of /cards has changed in seen');
 });
 
 it.each([false, true])(

@@ -42,7 +42,8 @@ export class SideEffects {
     const { resources, given } = lab;
     const { request, headers } = lab.steps('create').at(-1) ?? {};
     if (namesParent(resources, given.list ?? [lab.name, request, headers])) return;
-    lab.learn({ example: exampleWithoutParents(resources, given) });
+    // The watch compares later lists with this one, and reads them without views.
+    lab.learn({ example: exampleWithoutParents(resources, given), views: {} });
     const existing = new ExistingRecords(lab);
     await existing.read();
     if (!existing.records?.length) return;
@@ -60,17 +61,22 @@ export class SideEffects {
     const last = extended(steps, -1, resultAt(path)).at(-1)!;
     const mayHavePages = first.pages <= 1 && /^GET\s/.test(last.request ?? '');
     const pagings = mayHavePages ? pagingCandidates(lastResponse(first)!, last, 'id') : [];
+    const sightings: (readonly unknown[])[] = [existing.records];
+    // A list that changes its records must not reach those of the later pages.
+    if (pagings.length > 0 && (await this.#watch.addIfListHarms(this.#access, source, sightings))) return;
     const identity = (row: unknown): string => existing.idOf(row) ?? JSON.stringify(row);
     for (const { query, ...paging } of pagings) {
       const list = steps.with(-1, { ...last, ...paging, query: { ...last.query, ...query } });
       const { rowsPath: _, ...paged } = { ...source, list };
       const { rows = [] } = (await readList(this.#access, paged, TRIED_PAGES)) ?? {};
+      sightings.push(rows);
       // A server that ignores the parameter repeats its first page, in which only a counter may differ.
       const ids = new Set(rows.map(identity));
       const hasFirstPage = existing.records.every((row) => ids.has(identity(row)));
-      if (hasFirstPage && ids.size > existing.records.length) return this.#watch.add(this.#access, paged);
+      if (hasFirstPage && ids.size > existing.records.length)
+        return this.#watch.add(this.#access, paged, sightings);
     }
-    await this.#watch.add(this.#access, source);
+    await this.#watch.add(this.#access, source, sightings);
   }
 
   /** Throws `DoesNotFit` if a record has changed. `writes` names what the check has just sent. */

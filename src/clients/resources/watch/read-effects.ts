@@ -1,7 +1,7 @@
 /**
- * Tells the side effects of faultline's own reads from noise. The list shows `unread: true`, a read by id
- * follows, and from then on the record has `unread: false`: that is a side effect. A count of views moves
- * again with the next read, and an age also moves in the records that were not read: those are noise.
+ * Tells the side effects of faultline's own reads from noise. The list shows `unread: true`, a reading
+ * follows, and from then on the record has `unread: false`: that is a side effect, whichever record was read.
+ * A count of views or an age moves again in the same record: only that is noise.
  */
 import { sleep } from '../../timers.ts';
 import { CONFIRMATION_MS, changesBetween, type FieldChange, isAmong } from './field-changes.ts';
@@ -15,14 +15,18 @@ export interface Probe {
   list(): Promise<Rows | undefined>;
   read(id: string): Promise<unknown>;
   readonly mayChange: readonly string[];
+  /** Receives the fields that change with each read, or by themselves. */
+  readonly noise: Set<string>;
   readonly signal: AbortSignal | undefined;
 }
 
 export class ReadEffects {
-  /** By id, what the first read of a record has changed for good. */
+  /** By id, what has changed for good since the first sight of a record. */
   readonly changes = new Map<string, readonly FieldChange[]>();
-  /** The fields that change with each read, or by themselves. */
-  readonly noise = new Set<string>();
+  /** The records that only their first read has found. */
+  readonly gone = new Set<string>();
+  /** A record has changed or may be gone, so a read of another one might add to the harm. */
+  mustStop = false;
   readonly #probe: Probe;
   /** The records that were first read since the latest list. */
   readonly #unreviewed = new Map<string, ReadPair>();
@@ -38,6 +42,12 @@ export class ReadEffects {
 
   /** A list is expensive, so it follows only the first record and those that raise a new suspicion. */
   async add(id: string, reads: ReadPair): Promise<void> {
+    if (reads[1] === null) {
+      await sleep(CONFIRMATION_MS, this.#probe.signal);
+      if ((await this.#probe.read(id)) === null) this.gone.add(id);
+      this.mustStop = this.gone.size > 0;
+      return;
+    }
     this.#unreviewed.set(id, reads);
     const { size } = this.#suspected;
     for (const { field } of changesBetween(this.#rows.get(id), reads[1])) this.#suspected.add(field);
@@ -49,32 +59,32 @@ export class ReadEffects {
 
   /** Compares a new list with the previous one. */
   async review(rows: Rows): Promise<void> {
-    const listed = (id: string): FieldChange[] => changesBetween(this.#rows.get(id), rows.get(id));
-    for (const id of rows.keys()) if (!this.#unreviewed.has(id)) this.#addNoise(listed(id));
-    const suspects = (): [string, FieldChange[]][] =>
-      [...this.#unreviewed].flatMap(([id, reads]) => {
-        const changes = this.#unexplained([...changesBetween(...reads), ...listed(id)]);
-        return changes.length > 0 ? [[id, changes]] : [];
-      });
+    const changesOf = (id: string): FieldChange[] =>
+      this.#unexplained([
+        ...changesBetween(...(this.#unreviewed.get(id) ?? [undefined, undefined])),
+        ...changesBetween(this.#rows.get(id), rows.get(id)),
+      ]);
+    const suspects = (): string[] => [...this.#rows.keys()].filter((id) => changesOf(id).length > 0);
+    // A field that changes once in each of several records does not keep moving.
+    const addNoise = (id: string, before: unknown, after: unknown): void => {
+      for (const { field } of changesBetween(before, after))
+        if (changesOf(id).some((each) => each.field === field)) this.#probe.noise.add(field);
+    };
     // A counter moves again at once, but the time of the last read may take a second.
     for (const pauseMs of [0, CONFIRMATION_MS]) {
       if (suspects().length === 0) break;
       if (pauseMs > 0) await sleep(pauseMs, this.#probe.signal);
-      for (const [id] of suspects())
-        this.#addNoise(changesBetween(this.#unreviewed.get(id)![1], await this.#probe.read(id)));
-      for (const [id, row] of (await this.#probe.list()) ?? [])
-        this.#addNoise(changesBetween(rows.get(id), row));
+      for (const [id, [, second]] of this.#unreviewed) addNoise(id, second, await this.#probe.read(id));
+      for (const [id, row] of (await this.#probe.list()) ?? []) addNoise(id, rows.get(id), row);
     }
-    for (const [id, changes] of suspects()) this.changes.set(id, changes);
+    for (const id of suspects()) this.changes.set(id, [...changesOf(id), ...(this.changes.get(id) ?? [])]);
+    this.mustStop ||= this.changes.size > 0 || rows.size < this.#rows.size;
     this.#unreviewed.clear();
     [this.#rows, this.#hasReviewed] = [rows, true];
   }
 
-  #addNoise(changes: readonly FieldChange[]): void {
-    for (const { field } of this.#unexplained(changes)) this.noise.add(field);
-  }
-
   #unexplained(changes: readonly FieldChange[]): FieldChange[] {
-    return changes.filter(({ field }) => !this.noise.has(field) && !isAmong(field, this.#probe.mayChange));
+    const { noise, mayChange } = this.#probe;
+    return changes.filter(({ field }) => !noise.has(field) && !isAmong(field, mayChange));
   }
 }

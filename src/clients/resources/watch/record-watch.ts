@@ -17,7 +17,7 @@ import {
 import { CONFIRMATION_MS, contentOf, type FieldChange, isAmong, isSame } from './field-changes.ts';
 import { type Access, readList } from './record-reader.ts';
 import { acceptedFields } from './sources.ts';
-import { type Difference, type Differences, WatchedResource } from './watched-resource.ts';
+import { type Difference, type Differences, type Sightings, WatchedResource } from './watched-resource.ts';
 
 export interface CompareOptions {
   /** The resources to compare. Default: all. */
@@ -37,11 +37,11 @@ export class RecordWatch {
   readonly #covered: string[] = [];
 
   /** Call this for each resource before the first write to any. */
-  async add(access: Access, source: RecordSource): Promise<void> {
+  async add(access: Access, source: RecordSource, earlier: Sightings = []): Promise<void> {
     const { marks, given } = access.resources;
     if (given[source.resource]?.mayChange === true) return;
     const watched = new WatchedResource(source, (value) => marks.isTagged(value));
-    const isRead = await watched.begin(access);
+    const isRead = await watched.begin(access, earlier);
     const { length } = watched.originals;
     if (!isRead) this.#notes.add(`${source.resource}: existing records are not watched, as the list failed`);
     else if (watched.isPartial)
@@ -58,10 +58,19 @@ export class RecordWatch {
       );
   }
 
+  /** Like `add`, but reads only the list, and watches the resource only if that has changed a record. */
+  async addIfListHarms(access: Access, source: RecordSource, earlier: Sightings): Promise<boolean> {
+    const { marks, given } = access.resources;
+    if (given[source.resource]?.mayChange === true) return false;
+    const watched = new WatchedResource(source, (value) => marks.isTagged(value));
+    await watched.begin(access, earlier, []);
+    const isHarmful = watched.originals.some(({ readChanges }) => readChanges);
+    if (isHarmful) this.#watched.push(watched);
+    return isHarmful;
+  }
+
   hasChangedByReading(resource: string): boolean {
-    return this.#watched.some(
-      ({ source, originals }) => source.resource === resource && originals.some((each) => each.readChanges),
-    );
+    return this.#watched.some((each) => each.source.resource === resource && each.isChangedByReading);
   }
 
   /** Says what is watched, because a run without a report of harm might pass for proof that it did none. */
@@ -137,7 +146,8 @@ export async function renewalOf(access: Access, { harmed, traces }: Comparison):
       if (resource === source.resource && count(now) > count(contents)) renewed.push(content);
     }
     const changed = harmed.filter(({ resource, changes }) => resource === source.resource && changes);
-    if (changed.length > 0 && !isLasting) renewed.push(...(await undoneChanges(access, trace, changed)));
+    if (changed.length > 0 && !isLasting)
+      renewed.push(...(await undoneChanges(access, trace, rows, changed)));
   }
   return { renewed, lasting };
 }
@@ -146,12 +156,13 @@ export async function renewalOf(access: Access, { harmed, traces }: Comparison):
 async function undoneChanges(
   access: Access,
   { source, ids }: StoreTrace,
+  rows: readonly unknown[],
   changed: readonly HarmedRecord[],
 ): Promise<string[]> {
   const watched = new WatchedResource(source, () => false);
   // A read may change a record, so it must not reach one that is still intact.
   const changedIds = changed.map(({ id }) => id);
-  if (!(await watched.begin(access, changedIds)) || watched.idPath !== source.idPath) return [];
+  if (!(await watched.begin(access, [rows], changedIds)) || watched.idPath !== source.idPath) return [];
   const now = new Map(watched.originals.map((each) => [each.id, each]));
   if (now.size > 0 && !ids.some((id) => now.has(id))) return [source.resource];
   const isUndone = ({ id, changes }: HarmedRecord): boolean =>
@@ -198,7 +209,7 @@ function harmedRecord(
   const shown = [...lines.slice(0, SHOWN_FIELDS_MAX), ...(more > 0 ? [`and ${more} more fields`] : [])];
   const { example, mayChange: _, ...others } = given[record.resource]!;
   const entry = `example: ${session.shown(jsonText(example))}${Object.keys(others).length > 0 ? ', …' : ''}`;
-  const cause = original.readChanges ? ' when faultline read it by its id' : '';
+  const cause = (changes ? original.readChanges : original.absence) ? ' after faultline had only read' : '';
   return {
     record,
     resource: record.resource,

@@ -9,7 +9,7 @@ import { isMarkOfAnyRun } from '../marks.ts';
 import { fieldAt } from '../paths.ts';
 import type { RecordSource } from './comparison.ts';
 import { changesBetween, contentOf, type FieldChange, fieldChanges } from './field-changes.ts';
-import { ReadEffects } from './read-effects.ts';
+import { type Probe, ReadEffects } from './read-effects.ts';
 import { type Access, type Listing, readList, readRecord } from './record-reader.ts';
 
 export interface Original {
@@ -18,8 +18,10 @@ export interface Original {
   readonly row: unknown;
   /** The record as a read showed it, if that has more than the list. */
   detail?: unknown;
-  /** What faultline's first read by id has changed. `row` and `detail` show the state after it. */
+  /** What has changed before the first write. `row` and `detail` show the state after it. */
   readonly readChanges?: readonly FieldChange[] | undefined;
+  /** Before the first write, the record has left the list, or a read by id has removed it. */
+  readonly absence?: 'unlisted' | 'gone';
   /** The length of the shortest list that lacked the record. */
   missingAtLength?: number;
 }
@@ -37,6 +39,9 @@ export interface Differences {
   /** The whole list, with the records of the test. */
   readonly rows: readonly unknown[];
 }
+
+/** The rows of the lists that were read before the watch began, the earliest first. */
+export type Sightings = readonly (readonly unknown[])[];
 
 const WATCHED_MAX = 1000;
 /** The number of records that are also compared in the fields that only a read shows. */
@@ -71,45 +76,62 @@ export class WatchedResource {
    * Reads everything twice, which shows the fields that change by themselves or by being read. With `ids`,
    * only those records are read by id.
    */
-  async begin(access: Access, ids?: readonly string[]): Promise<boolean> {
-    const first = await readList(access, this.source);
-    if (first === undefined) return false;
+  async begin(access: Access, earlier: Sightings, ids?: readonly string[]): Promise<boolean> {
+    const listing = await readList(access, this.source);
+    if (listing === undefined) return false;
+    // A list may consume the records that it shows.
+    const first = listing.rows.length < (earlier[0]?.length ?? 0) ? earlier[0]! : listing.rows;
     const rows = this.#ofUser(first).slice(0, WATCHED_MAX);
     if (rows.length === 0) return true;
     const [likeliest] = this.#idPaths(rows);
     this.#idPath = likeliest;
-    const listed = this.#byId(rows);
-    const effects = new ReadEffects(listed, {
-      list: () => readList(access, this.source).then((each) => each && this.#byId(this.#ofUser(each))),
+    const firstSight = (): Map<string, unknown> => {
+      const sighted = this.#byId(this.#ofUser(earlier.flat()).toReversed());
+      return this.#byId(rows.map((row) => sighted.get(this.#idOf(row)) ?? row));
+    };
+    const listed = firstSight();
+    const probe: Probe = {
+      list: () => readList(access, this.source).then((each) => each && this.#byId(this.#ofUser(each.rows))),
       read: (id) => this.#readOne(access, listed.get(id)),
       mayChange: this.source.mayChange,
+      noise: this.restless,
       signal: access.signal,
-    });
+    };
+    let effects = new ReadEffects(listed, probe);
+    if (earlier.length > 0) await effects.review(this.#byId(this.#ofUser(listing.rows)));
     const readable = rows.filter((row) => ids?.includes(this.#idOf(row)) ?? true);
     const details = await this.#details(access, readable, effects);
     const second = await readList(access, this.source);
     if (second === undefined) return false;
-    const again = this.#ofUser(second);
-    await effects.review(this.#byId(again));
-    for (const field of effects.noise) this.restless.add(field);
+    const again = this.#ofUser(second.rows);
     // A counter is unique by chance, but does not name a record twice.
     this.#idPath = this.#idPaths(rows).find((path) => {
       const values = new Set(again.map((row) => jsonText(fieldAt(row, path) ?? null)));
-      return 2 * rows.filter((row) => values.has(jsonText(fieldAt(row, path)))).length > rows.length;
+      const kept = rows.filter((row) => values.has(jsonText(fieldAt(row, path)))).length;
+      return again.length === 0 || 2 * kept > Math.min(rows.length, again.length);
     });
-    if (this.#idPath !== likeliest || effects.changes.size > 0) this.#read = undefined;
+    if (this.#idPath !== likeliest) [this.#read, effects] = [undefined, new ReadEffects(firstSight(), probe)];
     const now = this.#byId(again);
-    this.originals = [...this.#byId(rows)].flatMap(([id, row]) => {
-      if (!now.has(id)) return [];
-      const readChanges = effects.changes.get(String(likeliest && fieldAt(row, likeliest)));
-      if (readChanges === undefined) this.ignore(fieldChanges(row, now.get(id)));
+    await effects.review(now);
+    if (effects.changes.size > 0) this.#read = undefined;
+    // Without an id, a record that has changed looks like one that is missing.
+    const showsAbsence = this.#idPath !== undefined || second.rows.length < first.length;
+    this.originals = [...firstSight()].flatMap(([id, row]): Original[] => {
+      if (effects.gone.has(id)) return [{ id, row, detail: details.get(id), absence: 'gone' }];
+      if (!now.has(id)) return showsAbsence ? [{ id, row, absence: 'unlisted' }] : [];
+      const readChanges = effects.changes.get(id);
       const detail = this.#read && details.get(id);
       for (const { field } of detail ? fieldChanges(now.get(id), detail) : []) this.#abridged.add(field);
       return [{ id, row: now.get(id), detail, readChanges }];
     });
     this.isPartial = again.length > WATCHED_MAX || !second.isFinished;
-    this.#wholeLength = Math.max(this.#wholeLength, second.rows.length);
+    this.#wholeLength = Math.max(this.#wholeLength, first.length, second.rows.length);
     return true;
+  }
+
+  /** Whether a record has changed or may be gone, although nothing was written. */
+  get isChangedByReading(): boolean {
+    return this.originals.some(({ readChanges, absence }) => readChanges || absence);
   }
 
   ignore(changes: readonly FieldChange[]): void {
@@ -124,6 +146,10 @@ export class WatchedResource {
     const differences: Difference[] = [];
     let [unseen, lookups] = [0, 0];
     for (const original of this.originals) {
+      if (original.absence === 'gone') {
+        differences.push({ original });
+        continue;
+      }
       const row = now.get(original.id);
       const isRead =
         row === undefined ? lookups++ < LOOKUPS_MAX : readsDetails && original.detail && this.#abridged.size;
@@ -180,7 +206,7 @@ export class WatchedResource {
   }
 
   /** Earlier runs leave records behind, and a parallel run is still changing its own. */
-  #ofUser({ rows }: Listing): unknown[] {
+  #ofUser(rows: readonly unknown[]): unknown[] {
     const examples = leavesIn(this.source.example);
     const isOfTest = (row: unknown): boolean =>
       leavesIn(row).some(({ path, value }) =>
@@ -242,7 +268,7 @@ export class WatchedResource {
     return undefined;
   }
 
-  /** Stops at the first record that a read has changed. */
+  /** Stops at the first sign that a reading has changed a record. */
   async #details(
     access: Access,
     rows: readonly unknown[],
@@ -250,12 +276,12 @@ export class WatchedResource {
   ): Promise<Map<string, unknown>> {
     const details = new Map<string, unknown>();
     for (const [i, row] of rows.slice(0, DETAILS_MAX).entries()) {
+      if (effects.mustStop) break;
       const first = await (i === 0 ? this.#findRead(access, row) : this.#readOne(access, row));
       const second = await this.#readOne(access, row);
-      if (!first || !second) continue;
-      details.set(this.#idOf(row), second);
+      if (!first || second === undefined) continue;
+      details.set(this.#idOf(row), second ?? first);
       await effects.add(this.#idOf(row), [first, second]);
-      if (effects.changes.size > 0) break;
     }
     return details;
   }
