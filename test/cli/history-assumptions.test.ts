@@ -955,6 +955,21 @@ describe('reads without a result', () => {
     await expectChoice(store(first, 'a', second, 'a'), 'output=answer_text', false);
   });
 
+  it.each([
+    ['STORE', 'FETCH_ONE'],
+    ['7', '8'],
+  ])('are examined with their key if only --functions says what %s and %s are', async (write, read) => {
+    const rows = [`${write},x,a,1`, `${write},y,b,1`, `${read},x,,a`, `${read},y,,b`];
+    const text = csv(
+      't0,t1,command,slot,arg,answer',
+      ...rows.map((row, i) => `${2 * i + 100},${2 * i + 101},${row}`),
+    );
+    const { valid, alternatives } = await check(text, `--functions ${write}=write,${read}=read`);
+    expect(valid).toBe('unknown');
+    const command = expect.stringMatching(/output=answer.*key=slot/);
+    expect(alternatives).toContainEqual({ valid: true, command });
+  });
+
   it('in any column show a loss only if the user says so', async () => {
     await expectChoice(store('7', '8', '9', '10'), '--fields output=value', false);
     await expectChoice(inTurn({ op: 'put', value: 'a' }, { op: 'get' }), '--fields output=value', false);

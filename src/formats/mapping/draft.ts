@@ -176,7 +176,8 @@ export class Draft {
 function clientRecords(all: readonly OpFields[], { columns }: Profile, mapping: Mapping): OpFields[] {
   const named = (field: Field) =>
     columns.filter(({ path }) => fieldNamed(path) === field || mapping.options.fields?.[field] === path);
-  const actors = [...named('process'), ...named('f')];
+  const fs = named('f');
+  const actors = [...named('process'), ...fs];
   const signs = (['process', 'key', 'value', 'output', 'end'] as const).flatMap(named);
   const records = all.filter((each) => !actors.some((column) => isNemesis(column.in(each))));
   const isOperationWord = (value: unknown) =>
@@ -184,9 +185,16 @@ function clientRecords(all: readonly OpFields[], { columns }: Profile, mapping: 
     // Where calls have clients, a commit without one is a remark of the server.
     (named('process').length === 0 && endsTransaction(value)) ||
     (mapping.eventType(value) ?? 'info') !== 'info';
+  // The reads may have none of the signs, and without them no question about keys or results would arise.
+  const hasGivenFunction = (record: OpFields) =>
+    (fs.length > 0 ? fs.map((column) => column.in(record)) : Object.values(record)).some(
+      (value) => typeof value !== 'object' && Object.hasOwn(mapping.options.functions ?? {}, String(value)),
+    );
   const operations = records.filter(
     (record) =>
-      signs.some((column) => !isBlank(column.in(record))) || Object.values(record).some(isOperationWord),
+      signs.some((column) => !isBlank(column.in(record))) ||
+      hasGivenFunction(record) ||
+      Object.values(record).some(isOperationWord),
   );
   // Records that look like no operation are markers only if they also lack the columns of operations.
   const common = Object.keys(operations[0] ?? {}).filter((name) =>
