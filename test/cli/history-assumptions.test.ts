@@ -970,6 +970,12 @@ describe('reads without a result', () => {
     expect(alternatives).toContainEqual({ valid: true, command });
   });
 
+  it('are said to decide the verdict only if the listed verdicts differ', async () => {
+    const reason = async (last: string) => (await check(store('1', 'a', '1', last))).reasons[0];
+    expect(await reason('b')).toMatch(/^the verdict depends on how the file is read/);
+    expect(await reason('a')).toMatch(/^there is no verdict until an option confirms how the file is read/);
+  });
+
   it('in any column show a loss only if the user says so', async () => {
     await expectChoice(store('7', '8', '9', '10'), '--fields output=value', false);
     await expectChoice(inTurn({ op: 'put', value: 'a' }, { op: 'get' }), '--fields output=value', false);

@@ -56,8 +56,12 @@ export function disputed(
   const count =
     shown.length < verdicts.length ? ` (${shown.length} of ${verdicts.length} readings are shown)` : '';
   const listed = shown.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
+  // Choices that agree leave the verdict open only because the right one may be none of them.
+  const problem = verdicts.every(({ valid }) => valid === verdicts[0]!.valid)
+    ? `there is no verdict until an option confirms ${about}, because the right choice may be none of these`
+    : `the verdict depends on ${about}`;
   return {
-    ...undecided(found, `the verdict depends on ${about}${count}: ${listed}`, hint),
+    ...undecided(found, `${problem}${count}: ${listed}`, hint),
     alternatives: verdicts,
   };
 }
