@@ -3,7 +3,7 @@
  * that it is deterministic, and then the result and the report are added.
  */
 
-import { statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { resourcesYaml } from '../catalog/resources-yaml.ts';
 import type { Cluster } from '../core/cluster.ts';
@@ -91,12 +91,11 @@ export async function recordedRun(request: RecordingRequest, context: Context): 
       closeQuietly(writer);
     });
     return await recorded.catch((thrown) => {
-      if (thrown instanceof BadInputError && thrown.code === 'bad-cluster')
-        throw new BadInputError(
-          thrown.code,
-          `${thrown.message}\nthe nodes' logs are in ${path.relative('', writer.dir)}`,
-          thrown,
-        );
+      // The check of the client runs on a cluster of its own, whose logs are not stored.
+      const logs = path.relative('', path.join(writer.dir, FILES.logs));
+      const hasLogs = existsSync(logs) && readdirSync(logs).length > 0;
+      if (thrown instanceof BadInputError && thrown.code === 'bad-cluster' && hasLogs)
+        throw new BadInputError(thrown.code, `${thrown.message}\nthe nodes' logs are in ${logs}`, thrown);
       const isMisfit = thrown instanceof BadInputError && thrown.code === 'client-misfit';
       const isRejected = isMisfit || lackingCapabilities(thrown).length > 0;
       // The message has the whole finding, and a run without operations has nothing to show.

@@ -97,6 +97,13 @@ it('shows the response of a step that keeps failing', async () => {
   expect(exitCode).toBe(254);
 });
 
+it.each([true, false])('names stored logs only if there are some (check: %s)', async (check) => {
+  const set = { http: { add: 'POST /{key}/{value}', read: 'GET /{key}' }, check };
+  const { output } = await run({ ...FORMATION, leader: { request: 'GET /typo' }, clients: { set } });
+  expect(output).toContain('the cluster did not form');
+  expect(output.includes("the nodes' logs are in")).toBe(!check);
+});
+
 it('sets up at the node that accepts writes, and warns of a selector that cannot work', async () => {
   const unavailable = 421;
   const http = {
