@@ -1,4 +1,5 @@
 /** The container of one replica. The engine kills, restarts, pauses and resumes it. */
+
 import type { Container, ContainerInspectInfo } from 'dockerode';
 import type { NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
@@ -14,6 +15,7 @@ import type { PublishedPorts } from '../project/published-ports.ts';
 import type { QuietPeriods } from '../project/quiet-periods.ts';
 import { ContainerLog } from './container-log.ts';
 import { execIn } from './exec.ts';
+import { untilBetweenHealthChecks } from './faults/health-check-gap.ts';
 import type { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
 import { type ComposeHook, type ComposeService, type Replica, unescaped } from './model.ts';
@@ -374,9 +376,14 @@ export class ServiceNode implements ManagedNode {
   async #pause(): Promise<number | null> {
     if (this.#state !== 'up') return null;
     // The engine fails to freeze a process that waits for a stalled sync.
-    await this.#options.withoutStalls(() =>
-      this.#attempt('pause', this.container.pause(), ({ Running, Restarting }) => !Running || Restarting),
-    );
+    await this.#options.withoutStalls(async () => {
+      await untilBetweenHealthChecks(() => this.container.inspect());
+      await this.#attempt(
+        'pause',
+        this.container.pause(),
+        ({ Running, Restarting }) => !Running || Restarting,
+      );
+    });
     const { Paused, Pid } = await this.state();
     if (!Paused) return null;
     this.#state = 'paused';
