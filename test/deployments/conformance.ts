@@ -288,7 +288,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
 
     testWith('disk.corrupt')('corrupted files of a stopped node can be repaired', async () => {
       const { faults } = echo.cluster;
-      await echo.ask('n1', 'save');
+      await echo.ask('n1', 'publish');
       const { count } = await echo.ask('n1');
       expect((await faults.disk!.corrupt!(['n1'], 'flip')).count).toBe(0);
       await faults.process!.kill(['n1']);

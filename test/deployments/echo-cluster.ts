@@ -60,7 +60,7 @@ export class EchoCluster {
   }
 
   /** Sends a request to a node on a new connection. */
-  async ask(node: NodeId, f: 'get' | 'add' | 'scribble' | 'save' = 'get'): Promise<Answer> {
+  async ask(node: NodeId, f: 'get' | 'add' | 'scribble' | 'save' | 'publish' = 'get'): Promise<Answer> {
     const client: Client = this.cluster.client(this.#processes++, node);
     try {
       return await new Promise((resolve) => client.invoke({ f }, ({ value }) => resolve(value as Answer)));
