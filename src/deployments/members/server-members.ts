@@ -65,7 +65,7 @@ export class ServerMembers implements MemberFaults {
     return this.#host.eventually(() => this.#join(nodes, waitMs));
   }
 
-  /** Whether the node runs, but has not been told to join yet. It may then behave as a cluster of its own. */
+  /** Whether the node runs, but its `join` has not succeeded. It may then act as a cluster of its own. */
   isOutside(node: NodeId): boolean {
     return this.#changes.get(node)?.stage === 'started';
   }

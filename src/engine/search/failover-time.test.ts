@@ -37,7 +37,7 @@ it('measures the failover right after the burst, and every later seed knows it',
   expect(await specsWith({ failoverMs: 21_300, inFlightMax: 100 })).toEqual(specs);
 });
 
-it('tries a kill if a partition has not deposed a declared leader, and then goes on', async () => {
+it('tries a kill if a partition has not deposed a declared leader, and then continues', async () => {
   const specs = await specsWith({ inFlightMax: 100 });
   const scenarios = await Promise.all(
     specs.slice(1, 4).map(({ input, open, seed }) => sampleScenario(input, open, seed, catalog)),

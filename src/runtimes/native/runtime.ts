@@ -18,7 +18,7 @@ import { SharedState } from './guest/shared-state.ts';
 import { programFile } from './program-file.ts';
 import { spawnTracee } from './tracer/bootstrap.ts';
 
-/** OpenSSL is told that the CPU lacks RDRAND and RDSEED, so that it draws the same values on each host. */
+/** This mask hides RDRAND and RDSEED from OpenSSL, so that it draws the same values on each host. */
 const ENVIRONMENT = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
 /** The CPU's features would change the order of Go's maps, and what its library allocates. */
 const GO_SETTING = 'cpu.all=off';
