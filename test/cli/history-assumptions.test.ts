@@ -973,7 +973,9 @@ describe('reads without a result', () => {
   it('are said to decide the verdict only if the listed verdicts differ', async () => {
     const reason = async (last: string) => (await check(store('1', 'a', '1', last))).reasons[0];
     expect(await reason('b')).toMatch(/^the verdict depends on how the file is read/);
-    expect(await reason('a')).toMatch(/^there is no verdict until an option confirms how the file is read/);
+    expect(await reason('a')).toMatch(
+      /^the history is INVALID under every reading that was tried, but the right choice may be none of these/,
+    );
   });
 
   it('in any column show a loss only if the user says so', async () => {

@@ -57,8 +57,10 @@ export function disputed(
     shown.length < verdicts.length ? ` (${shown.length} of ${verdicts.length} readings are shown)` : '';
   const listed = shown.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
   // Choices that agree leave the verdict open only because the right one may be none of them.
-  const problem = verdicts.every(({ valid }) => valid === verdicts[0]!.valid)
-    ? `there is no verdict until an option confirms ${about}, because the right choice may be none of these`
+  const { valid: first } = verdicts[0]!;
+  const problem = verdicts.every(({ valid }) => valid === first)
+    ? `the history is ${verdictWord(first)} under every reading that was tried, but the right choice may ` +
+      `be none of these, so there is no verdict until an option confirms ${about}`
     : `the verdict depends on ${about}`;
   return {
     ...undecided(found, `${problem}${count}: ${listed}`, hint),
