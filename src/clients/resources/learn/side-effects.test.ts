@@ -270,6 +270,8 @@ it.each([
   expect([namedIn(problem), [...state.gone], state.writes]).toEqual([ids, ids, 0]);
   expect(problem).toContain(`"label": "private ${ids[0] - 1}"`);
   expect(problem).toMatch(/is gone after faultline had only read.*mayChange: true }$/s);
+  expect(problem).toMatch(/Unless the application expires .* delete records that the run did not create/);
+  expect(problem).not.toContain('harmless');
 });
 
 const marksThread = ({ seen, ids: [id], isList }) => !isList && id > 2 && addAll(seen, [id, id + 1]);

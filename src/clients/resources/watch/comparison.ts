@@ -70,6 +70,13 @@ export type WatchRequest =
   | { readonly step: 'renewal'; readonly comparison: Comparison };
 
 const SHOWN_RECORDS_MAX = 50;
+const CHANGE_ADVICE =
+  'If the change is harmless, as that of a count or a modification time is, accept it under "resources":';
+const LOSS_ADVICE =
+  'Unless the application expires such records by itself, the described requests delete records that the ' +
+  'run did not create: do not run them on this store again.\n' +
+  'Only if the records expire, declare that under "resources". faultline then reports no loss or change ' +
+  'of an existing record of that resource:';
 
 export function changeKey({ record }: HarmedRecord): string {
   return JSON.stringify(record);
@@ -81,21 +88,32 @@ export function withoutRenewed(harmed: readonly HarmedRecord[], renewed: readonl
   );
 }
 
-/** The earlier values, for the terminal, and how to accept the side effect. */
+/** The earlier values, for the terminal, and when and how to accept the side effect. */
 export function harmReport(harmed: readonly HarmedRecord[]): string {
   const others = harmed.slice(SHOWN_RECORDS_MAX).map(({ record }) => `${record.id} of ${record.resource}`);
-  const settings = [...new Set(harmed.map(({ resource }) => resource))].map((resource) => {
-    const records = harmed.filter((each) => each.resource === resource);
-    const { entry, mayChange } = records[0]!.given;
-    const fields = new Set([...mayChange, ...records.flatMap(({ record }) => record.fields ?? [])]);
-    const value = records.every(({ record }) => record.fields) ? `[${[...fields].join(', ')}]` : 'true';
-    return `  ${resource}: { ${entry}, mayChange: ${value} }`;
-  });
+  const resources = [...new Set(harmed.map(({ resource }) => resource))].map((resource) =>
+    harmed.filter((each) => each.resource === resource),
+  );
+  // Only `mayChange: true` accepts a missing record, so one such record decides the advice for its resource.
+  const withLoss = resources.filter((records) => records.some(isGone));
+  const withoutLoss = resources.filter((records) => !records.some(isGone));
   return [
     ...harmed.slice(0, SHOWN_RECORDS_MAX).map(({ text }) => text),
     ...(others.length > 0 ? [`These records have changed or are gone too: ${others.join(', ')}`] : []),
     'faultline has restored nothing, and its own records may remain. Give the test a store of its own.',
-    'If the change is harmless, as that of a count or a modification time is, accept it under "resources":',
-    ...settings,
+    ...(withoutLoss.length > 0 ? [CHANGE_ADVICE, ...withoutLoss.map(acceptingEntry)] : []),
+    ...(withLoss.length > 0 ? [LOSS_ADVICE, ...withLoss.map(acceptingEntry)] : []),
   ].join('\n');
+}
+
+function isGone({ record }: HarmedRecord): boolean {
+  return record.fields === undefined;
+}
+
+/** The entry under `resources` that accepts what has happened to these records of one resource. */
+function acceptingEntry(records: readonly HarmedRecord[]): string {
+  const { resource, given } = records[0]!;
+  const fields = new Set([...given.mayChange, ...records.flatMap(({ record }) => record.fields ?? [])]);
+  const value = records.some(isGone) ? 'true' : `[${[...fields].join(', ')}]`;
+  return `  ${resource}: { ${given.entry}, mayChange: ${value} }`;
 }
