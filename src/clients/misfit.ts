@@ -3,6 +3,9 @@ import type { Misfit } from '../target/described-client.ts';
 import type { Attempt } from './link.ts';
 import type { Session } from './session.ts';
 
+/** A system may reject a correct step while it is still starting, as before its migrations have run. */
+export const REJECTED_MS_MAX = 10_000;
+
 const EXCHANGES_MAX = 6;
 /** Statuses with which a server asks for a retry. */
 const RETRY_STATUSES: readonly unknown[] = [408, 425, 429];

@@ -3,7 +3,7 @@ import type { Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { ACCOUNTS, BALANCE } from './contracts.ts';
 import { type Attempt, type Call, Link, notConnected, unsent } from './link.ts';
-import { failureText, isRejected, misfitOf } from './misfit.ts';
+import { failureText, isRejected, misfitOf, REJECTED_MS_MAX } from './misfit.ts';
 import type { Step } from './protocol.ts';
 import { LIMIT_WAIT_MS } from './rate-limit.ts';
 import type { Section } from './sections.ts';
@@ -12,8 +12,6 @@ import { placeholdersIn } from './template.ts';
 import { nowMs } from './timers.ts';
 
 const STEP_TIMEOUT_MS = 30_000;
-/** A system may reject a correct step while it is still starting, as before its migrations have run. */
-const REJECTED_MS_MAX = 10_000;
 /** A step that gets one of these statuses is wrong in itself, and has not just failed for lack of a login. */
 const INVALID_STATUSES: readonly unknown[] = [400, 404, 405, 409, 415, 422];
 

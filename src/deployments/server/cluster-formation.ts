@@ -2,6 +2,7 @@
  * Brings a declared cluster from started nodes to an elected leader, before the load. Each function throws a
  * `BadInputError` with the response that did not fit, and returns early if it is abandoned.
  */
+import { REJECTED_MS_MAX } from '../../clients/misfit.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ClusterSteps } from '../../target/cluster-declaration.ts';
@@ -11,8 +12,6 @@ import { type Polling, poll } from './readiness.ts';
 
 /** The statuses and exit codes that blame the request or the command, and not the state of the cluster. */
 const REJECTIONS: readonly unknown[] = [126, 127, 400, 401, 403, 404, 405];
-/** A server that is still starting may reject a correct step. */
-const REJECTED_MS_MAX = 10_000;
 
 interface Limits extends Pick<Polling, 'timeoutS' | 'clock' | 'isAbandoned'> {
   /** Describes the end of each node's log. The check of the client stores no logs. */
