@@ -79,25 +79,26 @@ export interface LoadedCluster extends ClusterDeclaration {
   readonly ports?: Readonly<Record<string, readonly number[]>>;
 }
 
-const FIELD_NAMES: readonly (keyof ClusterDeclaration)[] = [
-  'members',
-  'leader',
-  'followLeader',
-  'init',
-  'isMember',
-  'leave',
-  'beforeJoin',
-  'join',
-  'rejoinWith',
-  'maintenance',
-];
+/** This layer cannot import the catalog's schema. The compiler checks both against `ClusterDeclaration`. */
+const FIELD_NAMES: readonly string[] = Object.keys({
+  members: true,
+  leader: true,
+  followLeader: true,
+  init: true,
+  isMember: true,
+  leave: true,
+  beforeJoin: true,
+  join: true,
+  rejoinWith: true,
+  maintenance: true,
+} satisfies Record<keyof ClusterDeclaration, true>);
 
 /** Separates the declaration, if there is one, from the other fields of a YAML file. */
 export function splitDeclaration<T extends ClusterDeclaration>(
   fields: T,
 ): { readonly cluster?: ClusterDeclaration; readonly others: Omit<T, keyof ClusterDeclaration> } {
   const entries = Object.entries(fields);
-  const isDeclared = ([name]: [string, unknown]): boolean => FIELD_NAMES.some((each) => each === name);
+  const isDeclared = ([name]: [string, unknown]): boolean => FIELD_NAMES.includes(name);
   const others = Object.fromEntries(entries.filter((each) => !isDeclared(each))) as T;
   return entries.some(isDeclared)
     ? { cluster: Object.fromEntries(entries.filter(isDeclared)), others }
