@@ -6,13 +6,13 @@ lists:
 starts:
   state: { default: new, rejoin: existing }
 run: >-
-  etcd --name {id} --data-dir data --initial-cluster {peers} --initial-cluster-state {state} --enable-v2
+  etcd --name {id} --data-dir data --initial-cluster {peers} --initial-cluster-state {state}
   --listen-peer-urls http://{host}:2380 --initial-advertise-peer-urls http://{host}:2380
   --listen-client-urls http://{host}:2379 --advertise-client-urls http://{host}:2379
 ports: [2379, 2380]
 ready: GET /health
-leader: { request: GET /v2/stats/self, contains: StateLeader }
-isMember: { request: GET /v2/members, on: leader, contains: 'http://{host}:2380' }
+leader: { request: POST /v3/maintenance/status, matches: '"member_id":"(\d+)".*"leader":"\1"' }
+isMember: { request: POST /v3/cluster/member/list, on: leader, contains: 'http://{host}:2380' }
 leave:
   - { run: 'etcdctl --endpoints {leader.host}:2379 member list', on: leader, matches: '^(?<member>\w+), started, {id},' }
   - { run: 'etcdctl --endpoints {leader.host}:2379 member remove {member}', on: leader }
@@ -25,8 +25,8 @@ maintenance:
     - { request: POST /v3/kv/put, json: { key: bWFyaw== }, matches: '"revision":"(?<revision>\d+)"' }
     - etcdctl --endpoints {host}:2379 compact --physical {revision}
   move-leader:
-    - { request: GET /v2/stats/self, matches: '"id":"(?<member>\w+)"' }
-    - { run: 'etcdctl --endpoints {leader.host}:2379 move-leader {member}', on: leader }
+    - { request: POST /v3/maintenance/status, matches: '"member_id":"(?<member>\d+)"' }
+    - { request: POST /v3/maintenance/transfer-leadership, json: { targetID: '{member}' }, on: leader }
 clients:
   register:
     http:
