@@ -51,7 +51,9 @@ export class SessionClient implements AsyncClient {
     }
     if (op.f === WATCH_RECORDS) {
       const { watch } = op.value as { readonly watch: WatchRequest };
-      return this.#withAllLinks((links) => session.resources!.watchRecords(links, watch, signal));
+      // A watch also runs after the load, when the node that accepted `setUp` may be gone.
+      const check = (links: readonly Link[]) => session.resources!.watchRecords(links, watch, signal);
+      return this.#withAllLinks(check, this.#link.node);
     }
     if (op.f === FIND_DATA) {
       // Marks tell the records of a run from all others, so the system need not be empty.
@@ -98,12 +100,17 @@ export class SessionClient implements AsyncClient {
   }
 
   /** A check needs the other nodes if this client's node is a standby. A link connects at its first use. */
-  async #withAllLinks(check: (links: readonly Link[]) => Promise<unknown>): Promise<Completion> {
+  async #withAllLinks(
+    check: (links: readonly Link[]) => Promise<unknown>,
+    first: ServerNode = this.#session.activeNode ?? this.#link.node,
+  ): Promise<Completion> {
     const nodes = this.#session.nodes.filter(({ id }) => id !== this.#link.node.id);
     const others = nodes.map((node) => new Link(this.#session, node));
     for (const link of others) link.limitWaitMs = this.#link.limitWaitMs;
+    const isFirst = ({ node }: Link): number => Number(node.id === first.id);
+    const links = [this.#link, ...others].sort((a, b) => isFirst(b) - isFirst(a));
     try {
-      return { type: 'ok', value: await check([this.#link, ...others]) };
+      return { type: 'ok', value: await check(links) };
     } finally {
       for (const link of others) link.close();
     }

@@ -68,6 +68,11 @@ export class Session implements ClientSession {
     return this.#setUp.run(nodes);
   }
 
+  /** The node that `setUp` has moved to, if any. A standby may not have replicated the steps yet. */
+  get activeNode(): ServerNode | undefined {
+    return this.#setUp.activeNode;
+  }
+
   afterStartOf(node: ServerNode, isClientNode: boolean): (() => Promise<void>) | undefined {
     const sections = this.mapping.sections.filter(
       ({ afterStart, given: { role } }) =>

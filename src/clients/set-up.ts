@@ -22,6 +22,8 @@ interface Failure {
 }
 
 export class SetUp {
+  /** The node that has accepted the steps after another has rejected them. */
+  activeNode: ServerNode | undefined;
   readonly #session: Session;
   readonly #pending: Map<Section, Call[]>;
   readonly #loggedIn = new Set<Section>();
@@ -57,6 +59,7 @@ export class SetUp {
         if (attempt.completion.type !== 'ok')
           return this.#onFailure(resources!.section, attempt, `resources.${parent.name}.create`);
       }
+      if (this.#refusalCount > 0) this.activeNode = link.node;
       return undefined;
     } finally {
       link.close();

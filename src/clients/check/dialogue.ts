@@ -157,7 +157,8 @@ export class Dialogue {
         return { attempt, wasUncertain };
       wasUncertain ||= completion.type === 'info';
       // A standby turns requests away for as long as another node is active.
-      if (completion.error === 'unavailable') this.#links.push(this.#links.shift()!);
+      if (completion.error === 'unavailable' || completion.error === 'not-leader')
+        this.#links.push(this.#links.shift()!);
     }
   }
 
