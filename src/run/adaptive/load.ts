@@ -66,9 +66,13 @@ class AdaptiveLoad extends Combinator {
     const { endpoints } = activity.refresh();
     let wait: NoStep = endNs;
     let areAllDue = true;
+    let mutedDueNs = 0;
     for (const [index, slot] of this.#slots.entries()) {
       const { eventNs, isMuted } = endpoints[index]!;
-      if (isMuted) continue;
+      if (isMuted) {
+        mutedDueNs = Math.max(mutedDueNs, slot.dueNs);
+        continue;
+      }
       const dueNs = eventNs > slot.eventNs && this.#hasBursts ? eventNs + DELAY_NS : slot.dueNs;
       if (dueNs > context.timeNs) {
         areAllDue = false;
@@ -80,6 +84,8 @@ class AdaptiveLoad extends Combinator {
       if (isStep(answer)) return this.#after(answer, index, context);
       wait = sooner(wait, answer);
     }
+    // If only a muted node has free threads, the next step goes to it, and must keep to its pace.
+    if (areAllDue && mutedDueNs > context.timeNs) return sooner(wait, mutedDueNs);
     // The workload may have ended, or wait for all of its threads at once.
     const answer = areAllDue ? this.#inner.op(context) : wait;
     if (isStep(answer)) return this.#after(answer, answer[0].thread % keeps.length, context);
