@@ -15,6 +15,7 @@ import {
   healAll,
   minorityOf,
   type Nemesis,
+  type NemesisOptions,
   type NodeId,
   nextOp,
   selectorsFrom,
@@ -31,16 +32,16 @@ const SELECTORS: Readonly<Record<string, string>> = {
 
 /** `faulty`: the nodes that may lose their disks, null until chosen. `lost`: those without a disk now. */
 class DiskLosses implements Generator {
-  readonly #targets: readonly string[];
+  readonly #options: NemesisOptions;
   readonly #faulty: readonly NodeId[] | null;
   readonly #lost: readonly NodeId[];
 
   constructor(
-    targets: readonly string[],
-    faulty: readonly NodeId[] | null = null,
+    options: NemesisOptions,
+    faulty: readonly NodeId[] | null = options.faultyNodes?.size ? [...options.faultyNodes] : null,
     lost: readonly NodeId[] = [],
   ) {
-    this.#targets = targets;
+    this.#options = options;
     this.#faulty = faulty;
     this.#lost = lost;
   }
@@ -50,16 +51,17 @@ class DiskLosses implements Generator {
     const minority = minorityOf(cluster);
     const faulty =
       this.#faulty ?? random.shuffle(eligibleNodes(cluster).map(({ id }) => id)).slice(0, minority);
-    const isOne = random.pick(selectorsFrom(this.#targets, SELECTORS)) === 'one-disk';
+    const isOne = random.pick(selectorsFrom(this.#options.targets, SELECTORS)) === 'one-disk';
     const next = isOne && faulty.length > 0 ? [random.pick(faulty)] : faulty;
     const isReplacing = this.#lost.length > 0;
     const op = { f: isReplacing ? REPLACE : LOSE, value: { nodes: isReplacing ? this.#lost : next } };
     const step = nextOp(op, context);
     if (typeof step !== 'object' || step === null) return step;
-    return [step[0], new DiskLosses(this.#targets, faulty, isReplacing ? [] : next)];
+    return [step[0], new DiskLosses(this.#options, faulty, isReplacing ? [] : next)];
   }
 
   update(): Generator {
+    for (const node of this.#faulty ?? []) this.#options.faultyNodes?.add(node);
     return this;
   }
 }
@@ -73,7 +75,7 @@ const lostDisk: Nemesis = {
   nodesMin: 3,
   conflictsWith: ['membership'],
   targets: SELECTORS,
-  generator: ({ intervalMs, targets }) => aboutEvery(intervalMs, new DiskLosses(targets)),
+  generator: (options) => aboutEvery(options.intervalMs, new DiskLosses(options)),
   finalGenerator: () => healAll(REPLACE),
   invoke(op, { faults }) {
     const { nodes } = op.value as { nodes: readonly NodeId[] };

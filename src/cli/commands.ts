@@ -157,12 +157,19 @@ const soak: CommandSpec = {
         takes: 'NAMES',
         doc: 'Follow only these recipes, after a light burst that shows who calls whom in a server',
       },
+      'rounds-per-seed': {
+        takes: 'N',
+        doc: 'Recipes in turn on one cluster (default: enough to outweigh its boot; 1 with --seeds but no --budget)',
+      },
       'keep-going': {
         short: 'k',
         doc: 'Continue after an invalid seed, to count the failures',
       },
     },
-    'Scenario:': sampled(without(TARGET_OPTIONS, 'seed', 'branch', 'earlier-recovery'), 'nodes'),
+    'Scenario:': sampled(
+      without(TARGET_OPTIONS, 'seed', 'branch', 'earlier-recovery', 'rounds', 'prepare-for'),
+      'nodes',
+    ),
     'Load:': sampled(LOAD_OPTIONS, 'concurrency', 'rate', 'time-limit', 'op-timeout'),
     'Faults:': sampled(FAULT_OPTIONS, 'nemesis', 'nemesis-targets', 'nemesis-interval'),
     'Hosts (--on ssh):': HOST_OPTIONS,

@@ -6,7 +6,7 @@
  */
 
 import type { Cluster } from './cluster.ts';
-import { NEMESIS_THREAD, type ThreadId } from './context.ts';
+import { type ClusterView, NEMESIS_THREAD, type ThreadId } from './context.ts';
 import { FaultlineError, isDefinite, messageOf } from './errors.ts';
 import type { Nemesis } from './faults/nemesis.ts';
 import type { NemesisError } from './faults/nemesis-error.ts';
@@ -37,6 +37,8 @@ export interface InterpreterOptions {
   readonly cluster: Cluster;
   /** The nodes that nemeses may select. Default: all. */
   readonly eligibleNodes?: readonly NodeId[] | null;
+  /** What the generators see of the cluster, in place of its own view and `eligibleNodes`. */
+  readonly view?: ClusterView | undefined;
   readonly nemeses: readonly Nemesis[];
   readonly seed: number;
   /** From each of these times on, the generators draw from another seed. */
@@ -89,8 +91,8 @@ export class Interpreter {
   constructor(options: InterpreterOptions) {
     this.#options = options;
     const { cluster, eligibleNodes } = options;
-    const seen = eligibleNodes ? { view: restrictedView(cluster.view, eligibleNodes) } : cluster;
-    this.#state = new RunState({ ...options, cluster: seen });
+    const view = options.view ?? (eligibleNodes && restrictedView(cluster.view, eligibleNodes));
+    this.#state = new RunState({ ...options, cluster: view ? { view } : cluster });
     this.#context = new ThreadView(this.#state);
     this.#openOn = new Array(options.concurrency + 1).fill(undefined);
     this.#clients = new ClientPool(options.cluster, this.#state.processes);

@@ -1,5 +1,6 @@
 /** What to run: a target, a workload, faults and a deployment, with every option resolved. */
 
+import type { Capability } from './cluster.ts';
 import type { FaultSchedule } from './faults/fault-schedule.ts';
 import type { Hosts } from './hosts.ts';
 import type { KubernetesAccess } from './kubernetes-access.ts';
@@ -8,6 +9,7 @@ import type { NativeFallback } from './native-fallback.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
 import type { CheckAnomaly } from './resources.ts';
+import type { ScenarioRound } from './scenario-rounds.ts';
 import type { ChosenSettings } from './setting.ts';
 import type { WhatIf } from './what-if.ts';
 import type { KeyPoolOptions } from './workload.ts';
@@ -59,6 +61,13 @@ export interface Scenario extends KeyPoolOptions {
   readonly triggers?: readonly string[];
   /** Set if the faults follow the system's progress, and not the clock. Unless `brief`, so does the load. */
   readonly pace?: 'adaptive' | 'brief' | 'failover';
+  /**
+   * The faults and the load of each round; see `scenario-rounds.ts`. `nemeses` then has those of all rounds,
+   * and `timeLimitS` is the sum of their limits.
+   */
+  readonly rounds?: readonly ScenarioRound[];
+  /** What the cluster is prepared for beyond the needs of `nemeses`, because of rounds that never began. */
+  readonly preparedFor?: readonly Capability[];
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
   /** Set if the run is simulated although the target's default deployment is a real one. */

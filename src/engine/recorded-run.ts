@@ -11,6 +11,7 @@ import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Plan } from '../core/plan.ts';
 import { type RecoveryPeriod, type Scenario, withWholeRecovery } from '../core/scenario.ts';
+import { withRoundsOf } from '../core/scenario-rounds.ts';
 import type { RecordedTraffic } from '../core/traffic.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import { assemble } from '../run/assemble.ts';
@@ -44,7 +45,7 @@ export interface Recording {
 
 export interface RecordingRequest
   extends Recording,
-    Pick<RunRequest, 'planUse' | 'endsAtFailure' | 'onCluster' | 'onBegin'> {
+    Pick<RunRequest, 'planUse' | 'endsAtFailure' | 'mayBeginRound' | 'onCluster' | 'onBegin'> {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
@@ -140,6 +141,7 @@ async function record(
     series: context.series,
     longerRecoveries,
     endsAtFailure: given.endsAtFailure,
+    mayBeginRound: (round) => given.mayBeginRound?.(round) !== false,
     recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
     onCluster(started) {
       cluster = started;
@@ -166,7 +168,9 @@ async function record(
   const wallMs = performance.now() - startMs;
   const isExtended = outcome.scenario.recoveryS > given.scenario.recoveryS;
   // Only a replay needs the earlier periods. The checkers allow the time of the last one.
-  const scenario = isExtended ? withWholeRecovery(outcome.scenario) : given.scenario;
+  const scenario = isExtended
+    ? withWholeRecovery(outcome.scenario)
+    : withRoundsOf(given.scenario, outcome.scenario);
 
   /** An anomaly that was found is reported even if the disk is full. */
   const store = (write: () => void): boolean => {
@@ -180,9 +184,12 @@ async function record(
       return false;
     }
   };
-  if (isExtended) store(() => writer.file(FILES.scenario, storedText('scenario', scenario)));
+  // The outcome's scenario also has what the run has learned, such as its resources.
+  const final = isExtended ? scenario : outcome.scenario;
+  if (scenario !== given.scenario) store(() => writer.file(FILES.scenario, storedText('scenario', final)));
   const hasPlan = store(() => writer.file(FILES.plan, `${JSON.stringify(planOfRun(outcome, scenario))}\n`));
-  const replayed = await replayOf(outcome, request, replayedHash, () => tracker.phase('replaying'));
+  const asRun = { ...request, scenario: withRoundsOf(request.scenario, scenario) };
+  const replayed = await replayOf(outcome, asRun, replayedHash, () => tracker.phase('replaying'));
   const result = await resultOf({ scenario, outcome, startedAt, wallMs, replayed });
   const isStored = hasPlan && store(() => writer.result(result));
   const hasFailed = outcome.valid === false;

@@ -36,6 +36,7 @@ import { areOpen } from './search/open-options.ts';
 import { realDeployment } from './search/real-deployment.ts';
 import { recipeName } from './search/recipe-name.ts';
 import { RECIPES } from './search/recipes.ts';
+import type { RoundsPerSeed } from './search/round-planner.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { overlapLimit } from './seeds/overlap-limit.ts';
@@ -61,6 +62,8 @@ export interface SoakRequest {
   readonly search?: Search | undefined;
   /** The only recipes of a guided search. Default: all that apply. */
   readonly recipes?: readonly string[] | undefined;
+  /** For a guided search. Default: 1. */
+  readonly roundsPerSeed?: RoundsPerSeed | undefined;
   readonly firstSeed: number;
   /** Infinity: as many as the budget allows. */
   readonly seeds: number;
@@ -113,12 +116,12 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
           seedsLeft,
           real && { ...real, budget, overlaps },
           request.recipes,
+          request.roundsPerSeed,
         ),
       )
     : null;
   const deadline = budget?.signal();
-  // A server has many recipes to try, so it gains more from further seeds than from longer ones.
-  const timer = budget && real && new SeedTimer(budget, target.kind === 'env' && !overlaps);
+  const timer = budget && real && new SeedTimer(budget);
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs =
     search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
@@ -167,7 +170,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         if (!opening.includes(job.spec)) search?.add(job, outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
-        const recipe = recipeName(job.spec);
+        const recipe = result.rounds?.at(-1)?.recipe ?? recipeName(job.spec);
         results.push({ ...coverage.take(result), ...(recipe && { recipe }) });
         noteRuntimes(result.scenario);
         if (servedWithThreads(result)) threaded.push(result.scenario);

@@ -132,6 +132,7 @@ export function withClientsOnAllNodes(scenario: Scenario): Scenario {
   return { ...scenario, concurrency: Math.max(scenario.concurrency, THREADS_PER_NODE * nodes) };
 }
 
-export function withoutNemeses({ schedule, quiet, rotates, triggers, ...scenario }: Scenario): Scenario {
+export function withoutNemeses(given: Scenario): Scenario {
+  const { schedule, quiet, rotates, triggers, rounds, preparedFor, ...scenario } = given;
   return { ...scenario, nemeses: [], nemesisTargets: [] };
 }

@@ -22,6 +22,7 @@ import type { Bug } from '../target/target.ts';
 import { capabilitiesOf, checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
 import { checkTargetNeeds, eligibleNodesOf } from './resolve/node-targets.ts';
+import { inRound } from './resolve/resolve-rounds.ts';
 import { canInject } from './scheduled-faults.ts';
 
 export interface Parts {
@@ -61,12 +62,16 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   const setup = { target: target.plugin, deployment, workload: workload.name };
   for (const nemesis of nemeses) await checkCapabilities(nemesis, setup, () => catalog.all('deployment'));
   const layout = layoutOf(target.plugin, scenario.nodes, settingValues(scenario.settings));
-  const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });
   const capabilities = capabilitiesOf(setup);
-  for (const nemesis of nemeses) {
-    const scheduled = scenario.schedule?.faults.filter((fault) => canInject(nemesis, fault)) ?? [];
-    const named = [...scenario.nemesisTargets, ...scheduled.flatMap(({ on }) => on)];
-    checkTargetNeeds(nemesis, named, { layout, capabilities });
+  const eligibleNodes = checkAims(scenario, nemeses, { layout, capabilities });
+  if (scenario.rounds !== undefined && workload.recoversWithoutLoad)
+    throw new BadInputError(
+      'bad-option',
+      `--rounds needs load after each heal, and the workload "${workload.name}" recovers without any`,
+    );
+  for (const [index, round] of (scenario.rounds ?? []).entries()) {
+    const own = nemeses.filter((_, i) => round.nemeses.includes(scenario.nemeses[i]!));
+    await inRound(index, async () => checkAims(round, own, { layout, capabilities }));
   }
   const { available, reason, lacksProgram } = await deployment.available(scenario.hosts, scenario.kubernetes);
   if (!available) {
@@ -98,4 +103,18 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
       traitsOf(target.plugin).isExternal ||
       [scenario.target, scenario.workload, scenario.bug ?? '', ...scenario.nemeses].some(isPath),
   };
+}
+
+/** Rejects targets that the nemeses cannot aim at. Returns the nodes that they may select, or null for all. */
+function checkAims(
+  { nemesisTargets, schedule }: Pick<Scenario, 'nemesisTargets' | 'schedule'>,
+  nemeses: readonly Nemesis[],
+  cluster: Pick<Parts, 'layout' | 'capabilities'>,
+): readonly NodeId[] | null {
+  const eligibleNodes = eligibleNodesOf(nemesisTargets, { nemeses, layout: cluster.layout });
+  for (const nemesis of nemeses) {
+    const scheduled = schedule?.faults.filter((fault) => canInject(nemesis, fault)) ?? [];
+    checkTargetNeeds(nemesis, [...nemesisTargets, ...scheduled.flatMap(({ on }) => on)], cluster);
+  }
+  return eligibleNodes;
 }

@@ -1,6 +1,7 @@
 /** Finds the selectors of a scenario that need roles, if its target reports none. */
 import { ROLE_SELECTORS } from '../core/faults/victims.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
+import { roundScenarios } from '../core/scenario-rounds.ts';
 import { isServer, type LoadedTarget } from '../target/kinds.ts';
 import { reportsLeader } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
@@ -17,7 +18,10 @@ export function blindSelectors(
   { target, layout }: Pick<Parts, 'target' | 'layout'>,
 ): string[] {
   if (!isLeaderUnknown(target.plugin) || isShrunk(scenario)) return [];
-  const named = [...scenario.nemesisTargets, ...(scenario.schedule?.faults.flatMap(({ on }) => on) ?? [])];
+  const named = roundScenarios(scenario).flatMap(({ nemesisTargets, schedule }) => [
+    ...nemesisTargets,
+    ...(schedule?.faults.flatMap(({ on }) => on) ?? []),
+  ]);
   // A role or a service may have the name of a selector.
   return ROLE_SELECTORS.filter((each) => named.includes(each) && !nodeSelectors(layout).includes(each));
 }

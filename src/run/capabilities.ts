@@ -4,6 +4,7 @@ import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { withInstallAdvice } from '../core/install-advice.ts';
+import type { Scenario } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
@@ -72,6 +73,14 @@ export function usedCapabilities(parts: {
     ...Object.values(parameters).flatMap((each) => each.needs ?? []),
   ]);
   return [...new Set(wanted)].filter((each) => parts.capabilities.includes(each));
+}
+
+/** Another deployment, or a cluster that only checks the client, may have no use for some of them. */
+export function preparedCapabilities(
+  { preparedFor = [], nemeses }: Pick<Scenario, 'preparedFor' | 'nemeses'>,
+  { capabilities }: { readonly capabilities: readonly Capability[] },
+): Capability[] {
+  return nemeses.length === 0 ? [] : preparedFor.filter((each) => capabilities.includes(each));
 }
 
 /** Not every deployment can run every external server. */

@@ -7,7 +7,7 @@ import { scenarioSettings } from '../core/setting.ts';
 import type { ClusterSpec } from '../deployments/deployment.ts';
 import type { LearnedResources } from '../target/resource-description.ts';
 import type { Parts } from './assemble.ts';
-import { usedCapabilities } from './capabilities.ts';
+import { preparedCapabilities, usedCapabilities } from './capabilities.ts';
 import type { UserErrors } from './user-errors.ts';
 
 /** Describes a cluster that nothing records. */
@@ -34,7 +34,7 @@ export function clusterSpec(scenario: Scenario, parts: Parts, userErrors: UserEr
     forks: scenario.forks,
     whatIf: scenario.whatIf,
     invariants: scenario.invariants,
-    needs: [...new Set(usedCapabilities(parts))],
+    needs: [...new Set([...usedCapabilities(parts), ...preparedCapabilities(scenario, parts)])],
     installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,
     selectedNodes: parts.eligibleNodes ?? undefined,

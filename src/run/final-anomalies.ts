@@ -1,6 +1,7 @@
 /** An anomaly is final if no longer recovery period can remove it. */
 
 import type { Catalog } from '../catalog.ts';
+import { lastHealMs } from '../core/faults/fault-record.ts';
 import { HANG } from '../core/hang-error.ts';
 import { loadMsOf } from '../core/scenario.ts';
 import { STATE_INVARIANTS } from '../core/state-invariant.ts';
@@ -30,7 +31,13 @@ export async function finalAnomaliesOf(run: TimedRecord, catalog: Catalog): Prom
 
 export function finalAnomalies(run: TimedRecord, checkers: readonly Checker[]): FinalAnomaly[] {
   const { scenario, results, durationMs, shortRecoveryEndNs = Infinity } = run;
-  const loadEndMs = Math.min(loadMsOf(scenario), durationMs, shortRecoveryEndNs / NS_PER_MS);
+  // The waits between rounds add to their time limits.
+  const plannedMs = scenario.rounds ? lastHealMs(run.faults) + 1000 * scenario.recoveryS : 0;
+  const loadEndMs = Math.min(
+    Math.max(loadMsOf(scenario), plannedMs),
+    durationMs,
+    shortRecoveryEndNs / NS_PER_MS,
+  );
   const loadEndNs = Math.floor(loadEndMs) * NS_PER_MS;
   const all = results.flatMap(({ checker, anomalies }) => anomalies.map((each) => ({ checker, ...each })));
   return all.filter(({ checker, type, symptom, atNs = Infinity }) => {

@@ -40,6 +40,8 @@ export class Journal {
   /** Set if the load and the faults adapt to the system. It also needs the lines that the start logs. */
   readonly activity: Activity | undefined;
   logLineCount = 0;
+  /** The number of simulated events until the first operation succeeded. */
+  bootEvents: number | undefined;
   readonly #setup: JournalSetup;
   readonly #retainsLogs: boolean;
 

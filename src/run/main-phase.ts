@@ -28,7 +28,10 @@ export const MAKE_UP_ATTEMPTS_MAX = 10;
 export interface MainPhaseOptions {
   /** Client operations, already paced. */
   readonly load: GeneratorLike;
-  /** Duration of the regular load from its first operation, including the recovery period. */
+  /**
+   * Duration of the regular load from its first operation, including the recovery period.
+   * It may be infinite with `endsWithFaults`.
+   */
   readonly loadNs: number;
   /** The regular load ends earlier if it has invoked this many operations. An extension resumes it. */
   readonly opLimit?: number | undefined;
@@ -79,9 +82,9 @@ export class MainPhase extends Combinator {
   op(context: Context): Step | NoStep {
     let load = this.#nextLoad(context);
     const fault = this.#state.faults?.op(context) ?? null;
-    const { short, endsWithFaults, recoveryNs } = this.#options;
+    const { short, endsWithFaults } = this.#options;
     if (fault === null && endsWithFaults && context.isFree(NEMESIS_THREAD)) {
-      const loadEndNs = Math.min(this.#state.loadEndNs, (this.#state.healedNs || Infinity) + recoveryNs);
+      const loadEndNs = this.#endAfterFaultsNs(context.timeNs);
       const state = { ...this.#state, faults: null, loadEndNs };
       return new MainPhase({ ...this.#options, endsWithFaults: false }, state).op(context);
     }
@@ -120,13 +123,21 @@ export class MainPhase extends Combinator {
 
   /** Continues a phase that has ended, with load for the rest of a longer period and until `endNsMin`. */
   extended(recoveryNs: number, endNsMin: number): MainPhase {
-    const { loadEndNs, healedNs } = this.#state;
+    const { healedNs } = this.#state;
+    const loadEndNs = this.#options.endsWithFaults ? this.#endAfterFaultsNs(0) : this.#state.loadEndNs;
     const addedNs = recoveryNs - this.#options.recoveryNs;
     const endNs = Math.max(loadEndNs + addedNs, healedNs + recoveryNs, endNsMin);
     return new MainPhase(
       { ...this.#options, recoveryNs, short: undefined, opLimit: undefined, endsWithFaults: false },
       { ...this.#state, stage: 'regular', faults: null, loadEndNs: endNs },
     );
+  }
+
+  /** If there was no fault, the load has its limit, or else one recovery period from `nowNs`. */
+  #endAfterFaultsNs(nowNs: number): number {
+    const { loadEndNs, healedNs } = this.#state;
+    const { loadNs, recoveryNs } = this.#options;
+    return Math.min(loadEndNs, (healedNs || (loadNs === Infinity ? nowNs : Infinity)) + recoveryNs);
   }
 
   /** Whether the time limit has passed, given that no fault is left to inject or heal. */
@@ -219,7 +230,8 @@ export class MainPhase extends Combinator {
   }
 }
 
-function effectEndNs({ timeNs, value }: Op): number {
+/** The time of a nemesis event, or of the TCP retransmission that was pending then. */
+export function effectEndNs({ timeNs, value }: Pick<Op, 'timeNs' | 'value'>): number {
   const { effect } = (value ?? {}) as { readonly effect?: Effect };
   return Math.max(timeNs, backoffEndMs(effect?.evidence ?? {}) * 1e6);
 }

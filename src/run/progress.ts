@@ -16,6 +16,8 @@ export interface Progress {
   readonly extendedFor?: ReadonlySet<string>;
   /** The client operation that the history ends with, if that is still in flight. */
   pending?(): { readonly f: string; readonly timeNs: number } | undefined;
+  /** How many of the scenario's rounds have begun. */
+  roundCount?(): number;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
 }

@@ -3,19 +3,21 @@
  * or go on for longer periods (`recovery-periods.ts`) while `recovery-extension.ts` finds that useful.
  */
 import { type RecoveryPeriod, type Scenario, withFirstRecovery } from '../core/scenario.ts';
+import type { ScenarioRound } from '../core/scenario-rounds.ts';
 import type { Reasoned } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import { countOutcomes, isCheckable } from './analysis.ts';
 import type { TimedRecord } from './final-anomalies.ts';
 import { RecoveryExtension, type RunSoFar } from './recovery-extension.ts';
 import { RecoveryPeriods } from './recovery-periods.ts';
+import { type RoundOptions, RoundSequence } from './round-sequence.ts';
 import { ShortRecovery } from './short-recovery.ts';
 import { isExternal, leaderEvidence, nodeResults, type System } from './system.ts';
 import { verdictOfRun } from './verdict.ts';
 
 const NO_FINAL_READS = 'the run skipped its final reads, because it had already failed';
 
-export interface WaitOptions {
+export interface WaitOptions extends RoundOptions {
   /** The periods to which the run may extend its recovery while it fails, the shortest first. */
   readonly longerRecoveries?: readonly RecoveryPeriod[];
   /** Called at each such extension, with the run so far and the checks that it has failed. */
@@ -27,6 +29,8 @@ export interface WaitOptions {
 export class RecoveryWait {
   readonly periods: RecoveryPeriods;
   readonly shortRecovery: ShortRecovery | undefined;
+  /** Set if the run generates the faults of several rounds. */
+  readonly rounds: RoundSequence | undefined;
   readonly #system: System;
   readonly #options: WaitOptions;
   readonly #extension: RecoveryExtension | undefined;
@@ -37,10 +41,11 @@ export class RecoveryWait {
     const { longerRecoveries = [] } = options;
     const hasRecovery =
       scenario.recoveryS > 0 && parts.nemeses.length > 0 && !parts.workload.recoversWithoutLoad;
-    const mayExtend = hasRecovery && longerRecoveries.length > 0;
-    const extension = mayExtend
-      ? await RecoveryExtension.create(scenario, longerRecoveries, isExternal(system), catalog)
-      : undefined;
+    const longer = hasRecovery ? longerRecoveries : [];
+    const extension =
+      longer.length > 0 || hasRounds(system)
+        ? await RecoveryExtension.create(scenario, longer, isExternal(system), catalog)
+        : undefined;
     return new RecoveryWait(system, options, extension);
   }
 
@@ -53,9 +58,11 @@ export class RecoveryWait {
     this.shortRecovery = scenario.shortRecovery && new ShortRecovery(withFirstRecovery(scenario), eventCount);
     this.periods = new RecoveryPeriods(scenario, (hasFinalReads) => {
       if (extension === undefined) return undefined;
-      const decide = (): RecoveryPeriod | undefined => this.#nextPeriod(extension, hasFinalReads);
-      return cluster.time.unguarded ? cluster.time.unguarded(decide) : decide();
+      return this.#unguarded(() => this.#nextPeriod(extension, hasFinalReads));
     });
+    const mayBegin = (round: ScenarioRound): boolean =>
+      this.#unguarded(() => options.mayBeginRound?.(round) !== false && !this.#hasFinalAnomaly());
+    this.rounds = hasRounds(system) ? new RoundSequence(system, mayBegin) : undefined;
   }
 
   /** Why the run is not whole, if it has skipped its final reads. */
@@ -71,17 +78,13 @@ export class RecoveryWait {
 
   skipsFinalReads(): boolean {
     if (this.#extension === undefined || !this.#options.endsAtFailure) return false;
-    if (this.#hasFailedEarly === undefined) {
-      const soFar = this.#runSoFar();
-      const unread = soFar && { ...soFar, evidence: { ...soFar.evidence, incomplete: NO_FINAL_READS } };
-      this.#hasFailedEarly = unread !== undefined && this.#extension.hasFinalAnomaly(unread);
-    }
+    this.#hasFailedEarly ??= this.#hasFinalAnomaly();
     return this.#hasFailedEarly;
   }
 
   /** The scenario by which the run is checked, once it has ended. */
   finalScenario(): Scenario {
-    const { scenario } = this.periods;
+    const scenario = this.#scenario;
     const { parts, signal, note } = this.#system;
     if (this.#extension === undefined || parts.deployment.deterministic || signal?.aborted) return scenario;
     const soFar = this.#runSoFar();
@@ -89,6 +92,22 @@ export class RecoveryWait {
     if (recoveryS === undefined) return scenario;
     note(`the system was unavailable for over ${scenario.recoveryS} s, but recovered within ${recoveryS} s`);
     return { ...scenario, recoveryS };
+  }
+
+  get #scenario(): Scenario {
+    return this.rounds?.shortened(this.periods.scenario) ?? this.periods.scenario;
+  }
+
+  /** A checker may take longer than the simulator allows a node for one turn. */
+  #unguarded<T>(work: () => T): T {
+    const { time } = this.#system.cluster;
+    return time.unguarded ? time.unguarded(work) : work();
+  }
+
+  #hasFinalAnomaly(): boolean {
+    const soFar = this.#runSoFar();
+    const unread = soFar && { ...soFar, evidence: { ...soFar.evidence, incomplete: NO_FINAL_READS } };
+    return unread !== undefined && this.#extension!.hasFinalAnomaly(unread);
   }
 
   /** Checks the run so far, and returns the longer recovery period that it gets, if any. */
@@ -119,7 +138,7 @@ export class RecoveryWait {
     if (!isCheckable(evidence, countOutcomes(history))) return undefined;
     const faults = system.journal.faults();
     return {
-      scenario: this.periods.scenario,
+      scenario: this.#scenario,
       history,
       faults,
       evidence,
@@ -129,4 +148,9 @@ export class RecoveryWait {
       results: nodeResults(system, faults),
     };
   }
+}
+
+/** A plan already has the faults of its rounds. */
+function hasRounds({ scenario, plan }: System): boolean {
+  return scenario.rounds !== undefined && plan === undefined && scenario.nemeses.length > 0;
 }

@@ -7,6 +7,7 @@ import { distinctSettings } from '../core/setting.ts';
 import { formatRecoveryPeriod } from './resolve/earlier-recoveries.ts';
 import { optionsInUse } from './resolve/fault-parameters.ts';
 import { DEFAULTS, defaultIntervalS, defaultRecoveryS } from './resolve.ts';
+import { roundsText } from './rounds-text.ts';
 
 /** A command line for a shell. */
 export function reproduceCommand(scenario: Scenario): string {
@@ -18,7 +19,7 @@ export function reproduceCommand(scenario: Scenario): string {
     if (value !== fallback && value !== '') words.push(`--${name}`, String(value));
   };
   option('workload', scenario.workload);
-  option('nemesis', scenario.schedule === undefined ? scenario.nemeses.join(',') : '');
+  option('nemesis', (scenario.schedule ?? scenario.rounds) === undefined ? scenario.nemeses.join(',') : '');
   option('nemesis-targets', scenario.nemesisTargets.join(','));
   option('nemesis-option', pairs(optionsInUse(scenario)));
   option('nemesis-interval', scenario.nemesisIntervalS, defaultIntervalS(scenario.nemeses));
@@ -28,6 +29,8 @@ export function reproduceCommand(scenario: Scenario): string {
   option('pace', scenario.pace ?? '');
   option('trigger', scenario.triggers?.join(',') ?? '');
   option('schedule', scenario.schedule?.file ?? '');
+  option('rounds', scenario.rounds ? roundsText(scenario.rounds) : '');
+  option('prepare-for', scenario.preparedFor?.join(',') ?? '');
   option('bug', scenario.bug ?? '');
   option('set', givenSettings(scenario).join(','));
   option('on', scenario.on, scenario.isRealByDefault ? undefined : DEFAULTS.on);
@@ -35,7 +38,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('concurrency', scenario.concurrency);
   option('rate', scenario.rate);
   if (scenario.fitsRate === true) words.push('--fit-rate');
-  option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
+  option('time-limit', scenario.rounds ? '' : scenario.timeLimitS, DEFAULTS.timeLimitS);
   option('op-limit', scenario.opLimit ?? '');
   option('recovery', scenario.recoveryS, defaultRecoveryS(scenario.recoverWithinS));
   option('recover-within', scenario.recoverWithinS ?? '');

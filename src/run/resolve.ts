@@ -17,6 +17,7 @@ import {
 import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { nearest, unknownName } from '../core/nearest.ts';
 import { nodeIds, type Scenario, SIMULATOR } from '../core/scenario.ts';
+import type { ScenarioRound } from '../core/scenario-rounds.ts';
 import { secondsOf } from '../core/schema.ts';
 import type { Settings } from '../core/setting.ts';
 import { settingValues } from '../core/setting.ts';
@@ -34,16 +35,21 @@ import { resolveEarlierRecoveries } from './resolve/earlier-recoveries.ts';
 import { resolveFailoverBounds } from './resolve/resolve-bounds.ts';
 import { resolveFaults } from './resolve/resolve-faults.ts';
 import { resolveKeyOptions } from './resolve/resolve-key-options.ts';
+import { resolveRounds } from './resolve/resolve-rounds.ts';
 import { resolveSearch } from './resolve/resolve-search.ts';
 import { workloadHint } from './workload-hint.ts';
 
 /** A scenario as given: only the target is required. */
-export type ScenarioInput = Partial<Omit<Scenario, 'concurrency' | 'settings' | 'failoverBounds'>> & {
+export type ScenarioInput = Partial<
+  Omit<Scenario, 'concurrency' | 'settings' | 'failoverBounds' | 'rounds'>
+> & {
   readonly target: string;
   /** A number of threads, or `3n` for three per node. */
   readonly concurrency?: number | string;
   /** Fixed values, which override the seed's draw. */
   readonly settings?: Settings;
+  /** Each round needs its faults and its `timeLimitS`. */
+  readonly rounds?: readonly Partial<ScenarioRound>[];
 };
 
 export const DEFAULTS = {
@@ -164,6 +170,7 @@ async function chooseWorkload(
 
 /** The complete scenario. Throws `BadInputError`. */
 export async function resolveScenario(input: ScenarioInput, catalog = new Catalog()): Promise<Scenario> {
+  if (input.rounds !== undefined) return resolveRounds(input, (each) => resolveScenario(each, catalog));
   const target = await catalog.target(input.target);
   const defaultOn = defaultDeploymentOf(target.plugin);
   const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultOn);

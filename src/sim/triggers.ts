@@ -57,8 +57,7 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   latest: Trigger | null = null;
   onFire: () => void = () => {};
   readonly #world: SimWorld;
-  readonly #options: TriggerOptions;
-  readonly #pace: Pace;
+  #options: TriggerSpec;
   readonly #random: Random;
   readonly #forks: Fork[];
   #seed: number;
@@ -74,7 +73,6 @@ export class SimTriggers implements WorldObserver, TriggerSource {
   constructor(world: SimWorld, options: TriggerOptions) {
     this.#world = world;
     this.#options = options;
-    this.#pace = areTriggeredFaultsLong(options.intervalMs) ? LONG_FAULTS : BRIEF_FAULTS;
     this.#random = world.noise('triggers');
     this.#forks = [...(options.forks ?? [])];
     this.#seed = options.seed;
@@ -82,6 +80,17 @@ export class SimTriggers implements WorldObserver, TriggerSource {
 
   start(): void {
     this.#isStarted = true;
+  }
+
+  reset(spec: TriggerSpec): void {
+    this.#options = spec;
+    this.#isStarted = false;
+    this.#slots = emptySlots();
+    this.#enabledCount = 0;
+  }
+
+  get #pace(): Pace {
+    return areTriggeredFaultsLong(this.#options.intervalMs) ? LONG_FAULTS : BRIEF_FAULTS;
   }
 
   afterTurn(machine: Machine): void {

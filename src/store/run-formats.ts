@@ -82,17 +82,32 @@ function storedRange(range: Range): Range {
   return range.isInteger ? range : { ...range, min: 0 };
 }
 
-const scenario = v.object({
-  target: text,
-  workload: text,
+const FAULT_FIELDS = {
   nemeses: v.array(text),
   nemesisTargets: strings,
   pace: v.optional(v.picklist(['adaptive', 'brief', 'failover'], 'a pace')),
   nemesisOptions: v.optional(v.record(string, v.union([string, number], 'a string or a number'))),
+  triggers: v.optional(strings),
+  schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
+};
+
+const round = v.object({
+  ...FAULT_FIELDS,
+  recipe: v.optional(string),
+  nemesisIntervalS: inRange(SCENARIO_RANGES.nemesisIntervalS),
+  rate: inRange(SCENARIO_RANGES.rate),
+  timeLimitS: inRange(SCENARIO_RANGES.timeLimitS),
+});
+
+const scenario = v.object({
+  target: text,
+  workload: text,
+  ...FAULT_FIELDS,
+  rounds: v.optional(v.pipe(v.array(round), v.minLength(1, 'at least one round'))),
+  preparedFor: v.optional(strings),
   quiet: v.optional(v.object({ lengthS: number, everyS: number })),
   rotates: v.optional(v.boolean()),
   invariants: v.optional(v.literal(false)),
-  triggers: v.optional(strings),
   recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
   recoverWithinS: v.optional(inRange(RECOVERY_BOUND_RANGE)),
   failoverBounds: v.optional(
@@ -122,7 +137,6 @@ const scenario = v.object({
   testsFirstStart: v.optional(v.boolean()),
   transfer: v.optional(v.object({ source: string, form: v.picklist(TRANSFER_FORMS) })),
   nativeFallbacks: v.optional(v.array(v.object({ nodes: strings, reason: string }))),
-  schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
   on: text,
   bug: v.nullable(text),
   settings: v.optional(
@@ -288,6 +302,7 @@ const leaderships = v.optional(
 
 const evidence = v.object({
   leaderships,
+  rounds: v.optional(v.array(v.object({ beginMs: number, healedMs: v.optional(number) }))),
   declaresLeader: v.optional(v.literal(true)),
   followsLeader: v.optional(v.literal(true)),
   userFileCopies: v.optional(v.nullable(string)),

@@ -211,6 +211,7 @@ function seedJson(result: SeedResult): JsonObject {
   return {
     seed,
     recipe: result.recipe ?? null,
+    ...(result.rounds && { rounds: result.rounds }),
     valid,
     reasons,
     ...warningFields(warningsIn(result)),

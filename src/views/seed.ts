@@ -4,7 +4,7 @@ import type { AssertionSummary } from '../core/assertion.ts';
 import { isBurst } from '../core/burst.ts';
 import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import type { Plan } from '../core/plan.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { endsBeforeTimeLimit, type Scenario } from '../core/scenario.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
 import type { EgressEvidence } from '../core/verdict/egress.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
@@ -41,9 +41,22 @@ export function excusedField(results: readonly CheckResult[]): Pick<SeedResult, 
   return excused.length === 0 ? {} : { excused };
 }
 
-export interface SeedResult extends RecoveryNotes, Warned {
-  /** Set for the seeds that the search of a soak has chosen. */
+/** One round of a seed. */
+export interface RoundResult {
   readonly recipe?: string;
+  /** From its beginning to that of the next round, or to the last heal. */
+  readonly durationMs: number;
+  /** The faults that began in the round, and are proven to have taken effect. */
+  readonly effectiveFaults: number;
+  /** The number of its simulated events. */
+  readonly events?: number;
+}
+
+export interface SeedResult extends RecoveryNotes, Warned {
+  /** Set for the seeds that the search of a soak has chosen. With rounds, the recipe of the last one. */
+  readonly recipe?: string;
+  /** Set if the seed has rounds: those that began. */
+  readonly rounds?: readonly RoundResult[];
   /** Set in a soak of a server, for a seed with faults that served hardly a write before its recovery. */
   readonly servedFewWrites?: true;
   /** Set for a valid burst that has not done what a burst is for: what it left untested. */
@@ -78,6 +91,8 @@ export interface SeedResult extends RecoveryNotes, Warned {
   readonly faultCount: number;
   /** The number of events of a simulated seed, as a measure of its cost. */
   readonly events?: number;
+  /** Those of them until the first operation succeeded. */
+  readonly bootEvents?: number;
   /** Length of the run; virtual time in the simulator. */
   readonly durationMs: number;
   readonly figures: Metrics;
@@ -93,6 +108,12 @@ export interface SeedResult extends RecoveryNotes, Warned {
   readonly variants?: string;
   readonly plan?: Plan;
   readonly reproduce: string;
+}
+
+/** The length of the seed's load before its last recovery period. */
+export function testedMs({ rounds, scenario, durationMs }: SeedResult): number {
+  if (rounds !== undefined) return rounds.reduce((sum, each) => sum + each.durationMs, 0);
+  return Math.min(1000 * scenario.timeLimitS, endsBeforeTimeLimit(scenario) ? durationMs : Infinity);
 }
 
 /** The outcome of running a deterministic run a second time. */

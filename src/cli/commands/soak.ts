@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { JOBS_MAX } from '../../core/limits.ts';
+import { ROUNDS_MAX } from '../../core/scenario-rounds.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import { withWarnings } from '../../core/warnings/warning.ts';
 import { soak as runSoak } from '../../engine/soak.ts';
@@ -22,12 +23,15 @@ export const soak: Command = async (options, session) => {
   const context = contextOf(session, { isVerbose });
   const lcov = options.text('lcov');
   const budgetMs = options.budgetMs();
+  // A user who limits a soak only by its seeds expects each of them to be short.
+  const isCounted = options.has('seeds') && budgetMs === undefined;
   const result = await runSoak(
     {
       ...(await soakInput(options, context.catalog, (text) => terminal.note(`faultline: ${text}`))),
       ...(budgetMs !== undefined && { budgetMs, seeds: options.whole('seeds', 1) ?? Infinity }),
       open: 'sampled',
       recipes: options.list('recipe'),
+      roundsPerSeed: options.whole('rounds-per-seed', 1, ROUNDS_MAX) ?? (isCounted ? 1 : 'fitted'),
       firstSeed: options.whole('first-seed', 0) ?? 0,
       workers: options.whole('jobs', 1, JOBS_MAX),
       keepGoing: options.flag('keep-going'),

@@ -6,6 +6,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { parseDuration } from '../../core/quantity.ts';
 import type { Fork } from '../../core/random.ts';
 import type { QuietWindows } from '../../core/scenario.ts';
+import type { ScenarioRound } from '../../core/scenario-rounds.ts';
 import { parseRecoveryPeriod } from '../../run/resolve/earlier-recoveries.ts';
 import { DEFAULTS, type ScenarioInput } from '../../run/resolve.ts';
 import { hostsInput } from './host-options.ts';
@@ -48,6 +49,16 @@ export const TARGET_OPTIONS = {
     list: true,
     takes: 'TIME:SEED',
     doc: 'From this virtual time on, take the random choices from another seed; a soak prints it',
+  },
+  rounds: {
+    takes: 'FILE',
+    takesMaps: true,
+    doc: 'Several kinds of faults in turn on one cluster: a YAML file, or [{ nemesis: kill, time-limit: 10 }]',
+  },
+  'prepare-for': {
+    list: true,
+    takes: 'CAPABILITIES',
+    doc: 'With --rounds: what the cluster was also prepared for, because of rounds that never began',
   },
 } as const satisfies OptionSpecs;
 
@@ -189,9 +200,54 @@ export const FAULT_OPTIONS = {
   },
 } as const satisfies OptionSpecs;
 
+const {
+  nemeses: _alias,
+  quiet: _quiet,
+  'fault-free-period': _period,
+  rotate: _rotate,
+  ...ROUND_FAULTS
+} = FAULT_OPTIONS;
+
+const ROUND_OPTIONS = {
+  recipe: { takes: 'NAME', doc: 'A label for the round' },
+  ...ROUND_FAULTS,
+  rate: LOAD_OPTIONS.rate,
+  'time-limit': LOAD_OPTIONS['time-limit'],
+} as const satisfies OptionSpecs;
+
+/** The options that a round has in common with a whole run. */
+async function roundInput(options: Options): Promise<Partial<ScenarioRound>> {
+  const schedule = options.text('schedule');
+  return withoutUndefined({
+    rate: options.number('rate'),
+    timeLimitS: options.duration('time-limit'),
+    nemeses: options.list('nemesis'),
+    nemesisTargets: options.list('nemesis-targets'),
+    nemesisOptions: options.pairs('nemesis-option'),
+    nemesisIntervalS: options.duration('nemesis-interval'),
+    pace: options.text('pace'),
+    triggers: options.list('trigger'),
+    schedule: schedule === undefined ? undefined : await readSchedule(schedule),
+  });
+}
+
+async function roundsInput(given: string): Promise<Partial<ScenarioRound>[]> {
+  const { readRounds } = await import('./rounds-option.ts');
+  const rounds = await readRounds(given, ROUND_OPTIONS);
+  return Promise.all(
+    rounds.map(async (each) =>
+      withoutUndefined({ recipe: each.text('recipe'), ...(await roundInput(each)) }),
+    ),
+  );
+}
+
+function withoutUndefined(fields: object): object {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}
+
 /** The options that were given. Throws `BadInputError` for an invalid value. */
 export async function scenarioInput(options: Options): Promise<ScenarioInput> {
-  const schedule = options.text('schedule');
+  const rounds = options.text('rounds');
   const hosts = hostsInput(options);
   const given = {
     workload: options.text('workload'),
@@ -203,8 +259,6 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     kubernetes: kubernetesInput(options),
     seed: options.number('seed'),
     concurrency: options.text('concurrency'),
-    rate: options.number('rate'),
-    timeLimitS: options.duration('time-limit'),
     opLimit: options.number('op-limit'),
     recoveryS: options.duration('recovery'),
     recoverWithinS: options.duration('recover-within'),
@@ -226,19 +280,14 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     extraCheckers: options.list('also-check'),
     checkerOptions: options.pairs('checker-option'),
     invariants: options.flag('no-invariants') ? false : undefined,
-    nemeses: options.list('nemesis'),
-    nemesisTargets: options.list('nemesis-targets'),
-    nemesisOptions: options.pairs('nemesis-option'),
-    nemesisIntervalS: options.duration('nemesis-interval'),
-    pace: options.text('pace') as ScenarioInput['pace'],
-    triggers: options.list('trigger'),
     forks: options.list('branch')?.map(forkOf),
     quiet: quietOf(options),
     rotates: options.flag('rotate') || undefined,
-    schedule: schedule === undefined ? undefined : await readSchedule(schedule),
+    ...(await roundInput(options)),
+    rounds: rounds === undefined ? undefined : await roundsInput(rounds),
+    preparedFor: options.list('prepare-for'),
   };
-  const present = Object.entries(given).filter(([, value]) => value !== undefined);
-  return { target: targetOf(options), ...(Object.fromEntries(present) as Partial<ScenarioInput>) };
+  return { target: targetOf(options), ...withoutUndefined(given) };
 }
 
 /** `3.25:17`: the random choices of seed 17, from 3.25 s on. */

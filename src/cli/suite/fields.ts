@@ -27,6 +27,8 @@ const TEST_OPTIONS = Object.fromEntries(
         'seed',
         'branch',
         'earlier-recovery',
+        'rounds',
+        'prepare-for',
         'netns',
         'schedule',
       ].includes(name),

@@ -40,8 +40,8 @@ export interface NemesisOptions {
   /** The fault is a line of a schedule, so no make-up fault follows if it is too small to count. */
   readonly isScheduled?: boolean;
   /**
-   * A generator starts over when an outage has ended its faults early. It may record here the nodes to which
-   * it has done lasting harm, and its successor gets the same set.
+   * A generator starts over in each round, and when an outage has ended its faults early. It may record here
+   * the nodes to which it has done lasting harm, and its successors get the same set.
    */
   readonly faultyNodes?: Set<NodeId>;
 }

@@ -42,6 +42,8 @@ export interface TriggerSource {
   readonly latest: Trigger | null;
   /** Nothing fires before this call. */
   start(): void;
+  /** Replaces the specification for a new round, and stops the firing until the next `start`. */
+  reset?(spec: TriggerSpec): void;
   /** Called in the turn in which one fires. */
   onFire: () => void;
 }

@@ -27,6 +27,11 @@ export class Paced extends Combinator {
     this.#slotNs = slotNs;
   }
 
+  /** What is left of the paced generator, for a caller that changes the pace. */
+  get inner(): Combinator {
+    return this.#inner;
+  }
+
   op(context: Context): Step | NoStep {
     if (context.timeNs < this.#slotNs) return this.#slotNs;
     const answer = this.#inner.op(context);

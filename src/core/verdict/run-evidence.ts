@@ -2,6 +2,7 @@
 
 import type { LeaderPeriod } from '../failover/leadership.ts';
 import type { Accesses } from '../history/access.ts';
+import type { RoundSpan } from '../scenario-rounds.ts';
 import type { ChangedRecord } from './changed-records.ts';
 import type { EgressEvidence } from './egress.ts';
 import type { TimeSpan } from './verdict.ts';
@@ -16,6 +17,8 @@ export interface RunEvidence {
   readonly isExternal: boolean;
   /** The nemeses by their own names, as in the fault records. The scenario names a plug-in by its file. */
   readonly nemeses?: readonly string[];
+  /** When each of the scenario's rounds ran. */
+  readonly rounds?: readonly RoundSpan[];
   /** What the workload has declared about its functions. Missing in runs of older releases. */
   readonly accesses?: Accesses;
   /** The notation that the workload has declared for its operations. */

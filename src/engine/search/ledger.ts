@@ -12,6 +12,8 @@ interface Account {
   unknown: number;
   /** The measured cost of the finished seeds. */
   spent: number;
+  /** In a search with rounds, the workload of each seed or round that has started. */
+  readonly workloads: string[];
 }
 
 /** Until every recipe has run once, none runs more often than this. */
@@ -59,6 +61,25 @@ export class Ledger {
     return this.#account(recipe).started++;
   }
 
+  /** Those of the workloads on which the recipe is to run next. */
+  dueWorkloads(recipe: Recipe, all: readonly string[]): readonly string[] {
+    if (!recipe.isPerWorkload) return all;
+    const { workloads } = this.#account(recipe);
+    const counts = all.map((workload) => workloads.filter((each) => each === workload).length);
+    return all.filter((_, index) => counts[index] === Math.min(...counts));
+  }
+
+  assign(recipe: Recipe, workload: string): void {
+    if (recipe.isPerWorkload) this.#account(recipe).workloads.push(workload);
+  }
+
+  /** Takes back a round that never began. */
+  cancel(recipe: Recipe, workload: string): void {
+    const account = this.#account(recipe);
+    account.started--;
+    if (recipe.isPerWorkload) account.workloads.splice(account.workloads.indexOf(workload), 1);
+  }
+
   finish(recipe: Recipe, spent: number, isUnknown: boolean): void {
     const account = this.#account(recipe);
     account.finished++;
@@ -96,7 +117,7 @@ export class Ledger {
 
   #account(recipe: Recipe): Account {
     if (!this.#accounts.has(recipe))
-      this.#accounts.set(recipe, { started: 0, finished: 0, unknown: 0, spent: 0 });
+      this.#accounts.set(recipe, { started: 0, finished: 0, unknown: 0, spent: 0, workloads: [] });
     return this.#accounts.get(recipe)!;
   }
 

@@ -6,6 +6,7 @@ import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
 import { sampledCapabilities } from '../../run/capabilities.ts';
 import { defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
+import { scaledLoad } from './failover-time.ts';
 import type { Load, Recipe } from './recipe.ts';
 
 export interface RealDeployment {
@@ -14,9 +15,11 @@ export interface RealDeployment {
 }
 
 /** The assumed time for the start, the recovery and the checks, until a recipe's seeds have been timed. */
-const OVERHEAD_S = 15;
+export const OVERHEAD_S = 15;
 /** A shorter seed would be mostly overhead, and might end before a killed node has restarted. */
 export const TIME_LIMIT_S_MIN = 10;
+/** A round has no overhead to outweigh. It lasts this long, or for this many nemesis intervals. */
+const ROUND = { timeLimitS: 6, intervals: 6 } as const;
 /** No invariant sees the state of a real node, so it takes more operations to expose a bug. */
 const RAISED_RATE = { factor: 5, max: 200 } as const;
 /** A condensed load lasts this long, or for this many nemesis intervals if its faults are long. */
@@ -45,6 +48,18 @@ export function unmetNeeds({ needs = [] }: Recipe, input: ScenarioInput, real: R
 /** The wall time of the recipe's first seed. An exact load ends long before its time limit. */
 export function expectedSeedS({ loads: [first], hasExactLoad }: Recipe): number {
   return OVERHEAD_S + (hasExactLoad ? 0 : Math.max(first?.timeLimitS ?? 0, TIME_LIMIT_S_MIN));
+}
+
+/** The time limit of a round that has this load when it is a seed of its own. */
+export function realRoundS(recipe: Recipe, { timeLimitS, nemesisIntervalS = 0 }: Load): number {
+  if (!canShorten(recipe)) return timeLimitS;
+  return Math.min(timeLimitS, Math.max(ROUND.timeLimitS, Math.ceil(ROUND.intervals * nemesisIntervalS)));
+}
+
+export function expectedRoundS(recipe: Recipe, failoverS: number): number {
+  const [first = { rate: 1, timeLimitS: TIME_LIMIT_S_MIN }] = recipe.loads;
+  const load = recipe.requires === 'replicas' ? scaledLoad(first, failoverS) : first;
+  return realRoundS(recipe, { ...load, timeLimitS: Math.max(load.timeLimitS, TIME_LIMIT_S_MIN) });
 }
 
 /** Whether the recipe still tests what it is meant for with a lower time limit. */

@@ -49,6 +49,10 @@ export interface Choice {
   readonly lacking?: readonly Capability[];
   /** Set for a burst that the user's list of recipes omits, and that runs only to observe the system. */
   readonly isLight?: true;
+  /** Set in a search with rounds. Otherwise the recipe takes the workloads in turn. */
+  readonly workload?: string;
+  /** The further rounds on the seed's cluster. */
+  readonly later?: readonly Choice[];
 }
 
 /** What a recipe draws one seed from. */
@@ -112,5 +116,7 @@ export interface Recipe {
   readonly isPerWorkload?: true;
   /** The seeds of the recipe have no faults. */
   readonly isFaultFree?: true;
+  /** The recipe has faults, but is never a round beside others. */
+  readonly isAlone?: true;
   options(draw: Draw): SeedOptions;
 }

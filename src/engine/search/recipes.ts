@@ -87,6 +87,7 @@ export const FAILOVER_RECIPE: Recipe = {
   loads: [{ rate: 20, timeLimitS: HOLD_S_MAX }],
   weight: 10,
   cost: 0.5,
+  isAlone: true,
   options: heldFault,
 };
 
@@ -101,6 +102,7 @@ export const BRANCH_RECIPE: Recipe = {
   weight: 5,
   envWeight: 22,
   cost: 1,
+  isAlone: true,
   options: () => ({}),
 };
 

@@ -55,9 +55,8 @@ export async function sampleScenario(
   catalog: Catalog,
 ): Promise<Scenario> {
   const { plugin: target } = await catalog.target(input.target);
-  const served = Object.keys(target.clients);
-  const workloads = input.workload === ALL ? served : [input.workload ?? served[0]!];
-  const workload = workloadInTurn(choice, workloads);
+  const workloads = workloadsOf(input, target);
+  const workload = choice.workload ?? workloadInTurn(choice, workloads);
   const isReal = (await realDeployment(input, catalog)) !== undefined;
   const subject = { input, target, workload, isReal };
   const chosen = recipeNamed(choice.recipe);
@@ -103,8 +102,13 @@ export async function sampleScenario(
   return { ...scenario, triggers: [ANY_TRIGGER] };
 }
 
+export function workloadsOf(input: ScenarioInput, target: LoadedTarget): string[] {
+  const served = Object.keys(target.clients);
+  return input.workload === ALL ? served : [input.workload ?? served[0]!];
+}
+
 /** Each workload has one of a recipe's first seeds, whichever seed the search began with. */
-function workloadInTurn({ recipe, count, turn }: Choice, workloads: readonly string[]): string {
+export function workloadInTurn({ recipe, count, turn }: Choice, workloads: readonly string[]): string {
   return inTurn(workloads, count - (count % workloads.length) + (turn % workloads.length), recipe);
 }
 

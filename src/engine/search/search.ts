@@ -13,6 +13,8 @@
  *
  * If the target reports a leader, the first seed with faults measures its failover (`failover-time.ts`).
  *
+ * Where a boot is expensive, a seed has several recipes as *rounds* on one cluster (`round-planner.ts`).
+ *
  * Some seeds are *branches*. A branch repeats an earlier run up to a rare state, which the `Corpus` selects,
  * and continues from there with new random choices.
  */
@@ -22,6 +24,7 @@ import { BadInputError } from '../../core/errors.ts';
 import type { NodeFacts } from '../../core/node-facts.ts';
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { NS_PER_MS } from '../../core/time.ts';
 import { inapplicableText } from '../../core/warnings/search-rows.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
@@ -38,7 +41,7 @@ import type {
 import { isVoidBurst, type SeedResult } from '../../views/seed.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
-import { positionedJob, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
+import { positionedJob, type SeedJob, type SeedOutcome, type SeedSuccess } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL } from '../seeds/swarm.ts';
 import { applicableRecipes, whyInapplicable } from './applicable-recipes.ts';
@@ -49,9 +52,11 @@ import { openOptions } from './open-options.ts';
 import { operatorFacts } from './operator-recipes.ts';
 import { RareCalls } from './rare-calls.ts';
 import { canShorten, expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
-import type { Recipe, SystemFacts } from './recipe.ts';
+import type { Choice, Recipe, SystemFacts } from './recipe.ts';
 import { recipeName } from './recipe-name.ts';
 import { BRANCH_RECIPE, BURST_RECIPE, FAILOVER_RECIPE, recipeNamed } from './recipes.ts';
+import { allowsRounds, canShareCluster, RoundPlanner, type RoundsPerSeed } from './round-planner.ts';
+import { workloadInTurn, workloadsOf } from './sampler.ts';
 import { assumedTopology, type DeclaredNodes, mergedFacts, observedTopology } from './topology.ts';
 import { WarmUp } from './warm-up.ts';
 
@@ -83,6 +88,8 @@ export class Search {
   readonly #real: RealSearch | undefined;
   readonly #selected: readonly string[] | undefined;
   readonly #ledger: Ledger;
+  /** Undefined if each seed has one recipe. */
+  readonly #planner: RoundPlanner | undefined;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
   readonly #warmUp = new WarmUp();
@@ -103,6 +110,7 @@ export class Search {
     seedCount = Infinity,
     real?: RealSearch,
     selected?: readonly string[],
+    roundsPerSeed: RoundsPerSeed = 1,
   ) {
     const workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
     this.#input = input;
@@ -113,6 +121,8 @@ export class Search {
     this.#real = real;
     this.#selected = selected;
     this.#ledger = new Ledger(workloadCount, real && !real.overlaps ? expectedSeedS : undefined);
+    if (roundsPerSeed !== 1 && allowsRounds(input, target))
+      this.#planner = new RoundPlanner({ roundsPerSeed, isReal: real !== undefined, budget: real?.budget });
   }
 
   /** No soak repeats the seeds of a real one, so each of those can depend on all outcomes so far. */
@@ -166,21 +176,56 @@ export class Search {
   /** The next seed, in the light of all that `learn` has been given. */
   next(seed: number): SeedSpec {
     const recipe = this.#dueRecipe();
-    const count = this.#ledger.start(recipe);
+    const choice = this.#start(recipe);
     if (recipe === FAILOVER_RECIPE) this.#failover.start();
     if (recipe === BRANCH_RECIPE) {
       const { scenario, atNs } = this.#corpus.select(new KeyedRandom(seed, 'branch').at(0))!;
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
       return branchOf(this.#input, scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
     }
+    const planner = this.#planner;
+    return { input: this.#input, seed, open: planner ? this.#withRounds(choice, planner) : choice };
+  }
+
+  #start(recipe: Recipe): Choice {
+    const count = this.#ledger.start(recipe);
     const [turn, misses] = [this.#firstSeed + count, this.#ledger.misses(recipe)];
     const lacking = this.#lacking.length > 0 && { lacking: this.#lacking };
     const light = recipe === BURST_RECIPE && this.#hasLightBursts && { isLight: true as const };
-    return {
-      input: this.#input,
-      seed,
-      open: { recipe: recipe.name, count, turn, misses, facts: this.#facts(), ...lacking, ...light },
-    };
+    return { recipe: recipe.name, count, turn, misses, facts: this.#facts(), ...lacking, ...light };
+  }
+
+  /** Adds the recipes that are due next. None comes twice while another has not come at all. */
+  #withRounds(first: Choice, planner: RoundPlanner): Choice {
+    const [ledger, failoverS] = [this.#ledger, this.#failover.seconds ?? 0];
+    const [head, workloads] = [recipeNamed(first.recipe), workloadsOf(this.#input, this.#target)];
+    const [inTurn, due] = [workloadInTurn(first, workloads), ledger.dueWorkloads(head, workloads)];
+    const workload = due.includes(inTurn) ? inTurn : due[0]!;
+    ledger.assign(head, workload);
+    const planned = [head];
+    const later: Choice[] = [];
+    // A test command may run for longer than a round.
+    while (workload !== TEST_COMMANDS && planner.wantsMore(planned, failoverS)) {
+      const possible = [...this.#weights()].filter(
+        ([recipe]) =>
+          canShareCluster(head, recipe) &&
+          ledger.dueWorkloads(recipe, workloads).includes(workload) &&
+          planner.fits([...planned, recipe], failoverS),
+      );
+      if (possible.length === 0) break;
+      const unused = possible.filter(([recipe]) => !planned.includes(recipe));
+      const next = ledger.due(new Map(unused.length > 0 ? unused : possible));
+      ledger.assign(next, workload);
+      planned.push(next);
+      later.push({ ...this.#start(next), workload });
+    }
+    return { ...first, workload, ...(later.length > 0 && { later }) };
+  }
+
+  /** Takes back the rounds of a seed that has not run. */
+  cancel({ later = [], ...first }: Choice): void {
+    for (const { recipe, workload } of later.length === 0 ? [] : [first, ...later])
+      this.#ledger.cancel(recipeNamed(recipe), workload!);
   }
 
   /** Later seeds do without these capabilities. Returns false if that changes nothing. */
@@ -196,14 +241,19 @@ export class Search {
     if ('error' in outcome || name === undefined) return;
     const { result, states = [] } = outcome;
     const recipe = recipeNamed(name);
-    const realCost = this.#real?.overlaps ? recipe.cost * COST_SCALE : outcome.wallMs;
-    const cost = this.#real === undefined ? (result.events ?? 0) : realCost;
-    this.#ledger.finish(recipe, cost, result.valid === 'unknown');
+    const planned = 'open' in spec && typeof spec.open === 'object' ? spec.open : undefined;
+    if (planned?.later === undefined) {
+      const cost = this.#costOf(recipe, result.events, outcome.wallMs);
+      this.#ledger.finish(recipe, cost, result.valid === 'unknown');
+      if (recipe !== BRANCH_RECIPE) this.#planner?.add(result, outcome.wallMs, [recipe]);
+    } else this.#finishRounds([planned, ...planned.later], outcome);
     if (recipe === BURST_RECIPE && result.valid !== 'unknown' && !this.#hasLightBursts)
       this.#addBurst(result);
     // The branches of a failed run would mostly repeat its failure, and a schedule leaves few choices.
     const hasOwnSchedule = result.scenario.schedule !== undefined && this.#input.schedule === undefined;
-    if (result.valid === true && !hasOwnSchedule) this.#corpus.add(result.scenario, states);
+    // A branch would pay for the boot and the earlier rounds again.
+    if (result.valid === true && !hasOwnSchedule && result.rounds === undefined)
+      this.#corpus.add(result.scenario, states);
     this.#hasValidBurst ||= name === BURST_RECIPE.name && result.valid === true;
     // If the system has served one burst and a part of another, the cause is contention and not an election.
     this.#servesLate ||= isVoidBurst(result) && (result.counts.ok === 0 || !this.#hasValidBurst);
@@ -211,6 +261,30 @@ export class Search {
     // The nodes of a system that has not served may not have talked yet.
     if (this.#declared !== undefined && result.counts.ok > 0)
       this.#observe(result, this.#declared, name === BURST_RECIPE.name);
+  }
+
+  #costOf(recipe: Recipe, events: number | undefined, wallMs: number): number {
+    if (this.#real === undefined) return events ?? 0;
+    return this.#real.overlaps ? recipe.cost * COST_SCALE : wallMs;
+  }
+
+  /** A round counts only if one of its faults took effect. One that never began is still due. */
+  #finishRounds(planned: readonly Choice[], { result, wallMs }: SeedSuccess): void {
+    const { rounds = [], valid } = result;
+    const waiting = [...rounds];
+    const finished: Recipe[] = [];
+    for (const { recipe: name, workload } of planned) {
+      const recipe = recipeNamed(name);
+      const round = waiting[0]?.recipe === name ? waiting.shift() : undefined;
+      if (round === undefined) {
+        this.#ledger.cancel(recipe, workload!);
+        continue;
+      }
+      const isUnknown = valid === 'unknown' || (valid === true && round.effectiveFaults === 0);
+      this.#ledger.finish(recipe, this.#costOf(recipe, round.events, round.durationMs), isUnknown);
+      finished.push(recipe);
+    }
+    this.#planner!.add(result, wallMs, finished);
   }
 
   #addBurst({ seed, scenario: { workload }, burstGap: gap }: SeedResult): void {
@@ -363,6 +437,7 @@ export class OrderedSearch {
     // An overlapping seed may have been chosen before another showed the same lack.
     const known = spec.open.lacking ?? [];
     if (lacking.every((each) => known.includes(each))) return false;
+    this.#search.cancel(spec.open);
     this.#rejected.push(job);
     return true;
   }

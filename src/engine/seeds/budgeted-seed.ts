@@ -1,18 +1,20 @@
 /** Runs a real seed within the budget of its soak: it fits the time limit, and stops a seed that overruns. */
-import { endsBeforeTimeLimit, type Scenario } from '../../core/scenario.ts';
+import type { Scenario } from '../../core/scenario.ts';
 import { NS_PER_S } from '../../core/time.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
 import type { Progress } from '../../run.ts';
+import { testedMs } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { type RecordedSeed, type RecordingRequest, recordedRun } from '../recorded-run.ts';
 import type { SeedSpec } from './seed.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { isTimeLimitOpen } from './shorter-run.ts';
 
-/** A seed without faults needs the length of its recipe, and a schedule has fixed times. */
+/** A seed without faults needs the length of its recipe. A schedule and rounds have their own times. */
 export function withFittedTimeLimit(scenario: Scenario, spec: SeedSpec, timer?: SeedTimer): Scenario {
   const isOpen = 'input' in spec && spec.open !== 'default' && isTimeLimitOpen(spec.input);
-  if (!timer || !isOpen || scenario.nemeses.length === 0 || scenario.schedule !== undefined) return scenario;
+  const hasOwnTimes = (scenario.schedule ?? scenario.rounds) !== undefined;
+  if (!timer || !isOpen || scenario.nemeses.length === 0 || hasOwnTimes) return scenario;
   return { ...scenario, timeLimitS: timer.timeLimitS(scenario) };
 }
 
@@ -59,12 +61,15 @@ export async function budgetedRun(
   const onCluster = (): void => {
     setUpMs = context.clock.nowMs() - startMs;
   };
-  const run = await recordedRun({ ...request, onCluster, onBegin, onExtend }, { ...context, signal }).finally(
-    spare,
-  );
+  const mayBeginRound: RecordingRequest['mayBeginRound'] = (round) => {
+    // The finished rounds count, so the run goes on to its verdict.
+    spare();
+    return timer.hasRoomFor(round) && request.mayBeginRound?.(round) !== false;
+  };
+  const hooks = { onCluster, onBegin, onExtend, mayBeginRound };
+  const run = await recordedRun({ ...request, ...hooks }, { ...context, signal }).finally(spare);
   const wallMs = context.clock.nowMs() - startMs;
-  const lastedS = endsBeforeTimeLimit(scenario) ? run.seed.durationMs / 1000 : Infinity;
-  const timeLimitS = Math.min(scenario.timeLimitS, lastedS);
+  const timeLimitS = testedMs(run.seed) / 1000;
   if (!run.result.evidence?.interrupted) timer.add({ ...scenario, timeLimitS }, wallMs, setUpMs);
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
 

@@ -5,6 +5,7 @@
 import type { Catalog } from '../../catalog.ts';
 import { messageOf } from '../../core/errors.ts';
 import { withWholeRecovery } from '../../core/scenario.ts';
+import { withRoundsOf } from '../../core/scenario-rounds.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import { type RunOutcome, run as runScenario } from '../../run.ts';
@@ -78,7 +79,7 @@ export async function runRecorded(
       seed: result,
       failed: _failed,
       ...again
-    } = await recordedRun({ ...request, scenario: deciding }, context);
+    } = await recordedRun({ ...request, scenario: withRoundsOf(deciding, seed.scenario) }, context);
     latest = { result, run: again };
     const isInterrupted = again.result.evidence?.interrupted === true;
     findings = {

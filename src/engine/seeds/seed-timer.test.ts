@@ -5,10 +5,10 @@ import { SeedTimer } from './seed-timer.ts';
 const SEED = { timeLimitS: 12, nemesisIntervalS: 1, recoveryS: 10 };
 
 /** Runs seeds with a constant overhead. Returns their time limits, and when the last one ended. */
-function soak({ overheadS, stretches, budgetS = 120 }) {
+function soak({ overheadS, budgetS = 120 }) {
   let nowS = 0;
   const context = { clock: { nowMs: () => 1000 * nowS }, signal: new AbortController().signal };
-  const timer = new SeedTimer(new TimeBudget(1000 * budgetS, context), stretches);
+  const timer = new SeedTimer(new TimeBudget(1000 * budgetS, context));
   const limitsS = [];
   while (timer.hasRoom) {
     const timeLimitS = timer.timeLimitS(SEED);
@@ -20,12 +20,9 @@ function soak({ overheadS, stretches, budgetS = 120 }) {
 }
 
 it.each([
-  ['keeps cheap seeds short', { overheadS: 6, stretches: true }, [12, 12, 12, 12, 12, 20], 116],
-  ['stretches seeds with a large overhead', { overheadS: 20, stretches: true }, [12, 30, 18], 120],
-  ['splits the rest of the budget', { overheadS: 22, stretches: true }, [12, 21, 21], 120],
-  ['starts no seed that cannot fit', { overheadS: 29, stretches: false }, [12, 12], 82],
-  ['shortens the last seed', { overheadS: 28, stretches: false, budgetS: 118 }, [12, 12, 10], 118],
-  ['always starts the first seed', { overheadS: 20, stretches: true, budgetS: 5 }, [12], 32],
+  ['starts no seed that cannot fit', { overheadS: 29 }, [12, 12], 82],
+  ['shortens the last seed', { overheadS: 28, budgetS: 118 }, [12, 12, 10], 118],
+  ['always starts the first seed', { overheadS: 20, budgetS: 5 }, [12], 32],
 ])('%s', (_, system, limitsS, endS) => {
   expect(soak(system)).toEqual([limitsS, endS]);
 });
@@ -33,7 +30,7 @@ it.each([
 it('does not expect later seeds to build the images of the first', () => {
   let nowMs = 0;
   const context = { clock: { nowMs: () => nowMs }, signal: new AbortController().signal };
-  const timer = new SeedTimer(new TimeBudget(120_000, context), false);
+  const timer = new SeedTimer(new TimeBudget(120_000, context));
   nowMs = 77_000;
   timer.add(SEED, 77_000, 55_000);
   expect(timer.hasRoom).toBe(true);

@@ -15,6 +15,7 @@ import {
   withFirstRecovery,
   withWholeRecovery,
 } from '../../core/scenario.ts';
+import { withRoundsOf } from '../../core/scenario-rounds.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { warningFields } from '../../core/warnings/warning.ts';
@@ -37,8 +38,9 @@ import type { KnownFailure } from '../fix/variant-runner.ts';
 import { warningsOfSeed } from '../run-warnings.ts';
 import { burstGapOf } from '../search/burst-gap.ts';
 import type { Choice } from '../search/recipe.ts';
-import { sampleScenario } from '../search/sampler.ts';
+import { sampleRounds } from '../search/round-sampler.ts';
 import { nextStep, type Step } from './next-step.ts';
+import { roundResults } from './round-results.ts';
 import type { SeedMonitor } from './seed-monitor.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
@@ -85,7 +87,7 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   if (open === 'default') return resolveScenario({ ...input, seed }, catalog);
   const sampled = await (open === 'sampled'
     ? swarm(input, seed, catalog)
-    : sampleScenario(input, open, seed, catalog));
+    : sampleRounds(input, open, seed, catalog));
   // A correct system may shed load in a burst.
   if (isBurst(sampled)) return sampled;
   return failingOnErrors(
@@ -162,12 +164,18 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const extending = (tried: Scenario, more: Partial<RunRequest> = {}): Promise<RunOutcome> =>
     run({ ...request, scenario: tried, longerRecoveries: periodsAfter(tried), onExtend, ...more });
 
-  // A run that is being extended has failed so far, and the deadline must not drop it.
+  let hasEndedRound = false;
+  const mayBeginRound = (): boolean => {
+    hasEndedRound = true;
+    return deadline?.aborted !== true;
+  };
+  // The deadline must not drop finished rounds, nor a run that is being extended and has failed so far.
   let outcome = await withDeadline(
     deadline,
-    () => provisional === undefined,
-    (cutOff) => extending(scenario, { signal: AbortSignal.any([signal, cutOff]), observers }),
+    () => provisional === undefined && !hasEndedRound,
+    (cutOff) => extending(scenario, { signal: AbortSignal.any([signal, cutOff]), observers, mayBeginRound }),
   );
+  const asRun = (planned: Scenario): Scenario => withRoundsOf(planned, outcome.scenario);
   const taken: Step[] = [];
   const state = { isSimulated: true, isRecoveryOpen: mayExtendRecovery(spec), taken };
   for (;;) {
@@ -194,13 +202,13 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     }
     if (step === 'repeat') {
       announce(unconfirmed(outcome, longest));
-      outcome = await extending(scenario);
+      outcome = await extending(asRun(scenario));
     } else if (step === 'wait-longer') {
       onExtend(outcome);
-      outcome = await extending({ ...whole, ...period }, { observers });
+      outcome = await extending(asRun({ ...whole, ...period }), { observers });
     } else if (step === 'wait-whole') {
       announce(seedResultOf(scenario, outcome, null));
-      const again = await run({ ...request, scenario: whole });
+      const again = await run({ ...request, scenario: asRun(whole) });
       if (!again.evidence.interrupted && (await finalAnomaliesOf(again, catalog)).length > 0) outcome = again;
     } else {
       const failure = seedResultOf(outcome.scenario, outcome, null);
@@ -251,7 +259,7 @@ export function unconfirmed(outcome: RunOutcome, deciding: Scenario): SeedResult
     ...result,
     ...reasoned([{ code: 'unconfirmed', message }]),
     anomalies: [],
-    reproduce: reproduceCommand(deciding),
+    reproduce: reproduceCommand(withRoundsOf(deciding, outcome.scenario)),
   };
 }
 
@@ -316,12 +324,14 @@ async function checked(
 }
 
 export function seedResultOf(
-  scenario: Scenario,
+  given: Scenario,
   outcome: RunOutcome,
   replayed: Replayed | null,
   { warnsOfSchedule = true }: SummaryOptions = {},
 ): SeedResult {
-  const { results } = outcome;
+  const { results, bootEvents } = outcome;
+  const scenario = withRoundsOf(given, outcome.scenario);
+  const rounds = roundResults(outcome);
   const { causes, reasons } = afterReplay(outcome, replayed);
   const idleNemeses = subjectsOf(causes, 'idle-nemesis');
   const idleTriggers = subjectsOf(causes, 'idle-trigger');
@@ -359,6 +369,8 @@ export function seedResultOf(
     faultCount: outcome.faults.length,
     durationMs: outcome.durationMs,
     ...(outcome.trace?.length !== undefined && { events: outcome.trace.length }),
+    ...(bootEvents !== undefined && { bootEvents }),
+    ...(rounds && { rounds }),
     figures: metricsOf(results),
     anomalies: anomaliesOf(results),
     ...excusedField(results),

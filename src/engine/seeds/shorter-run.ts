@@ -30,8 +30,8 @@ export async function shorterRun(
 ): Promise<RunOutcome | undefined> {
   const { scenario, history, evidence } = failed;
   if (options.signal.aborted || isHung(failed) || failed.isTooSlow || evidence.isAborted) return undefined;
-  // A schedule must end within the time limit.
-  if (history.length === 0 || scenario.schedule !== undefined) return undefined;
+  // A schedule must end within the time limit. Rounds have their own limits, and end at a failure.
+  if (history.length === 0 || (scenario.schedule ?? scenario.rounds) !== undefined) return undefined;
   if (endsBeforeTimeLimit(scenario)) return undefined;
   const final = await finalAnomaliesOf(failed, options.catalog);
   const kinds = kindsOf(failed);

@@ -10,6 +10,7 @@ import type { Capability } from '../../core/cluster.ts';
 import { lastHealMs } from '../../core/faults/fault-record.ts';
 import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, lastRecovery, type RecoveryPeriod, type Scenario } from '../../core/scenario.ts';
+import { roundScenarios } from '../../core/scenario-rounds.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
 import { assemble } from '../../run/assemble.ts';
 import { checkersOf } from '../../run/checkers.ts';
@@ -55,15 +56,20 @@ export function isRecoveryOpen({
 }
 
 /** After a brief fault or a step fault, a job whose worker was stopped may have to wait for its lease. */
-async function isShortSeed({ pace, nemeses }: Scenario, catalog: Catalog): Promise<boolean> {
-  const found = await Promise.all(nemeses.map((name) => catalog.find('nemesis', name)));
-  return pace === 'brief' || found.some(({ plugin }) => plugin.awaitsRequests);
+async function isShortSeed(scenario: Scenario, catalog: Catalog): Promise<boolean> {
+  const found = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
+  const isBrief = roundScenarios(scenario).some(({ pace }) => pace === 'brief');
+  return isBrief || found.some(({ plugin }) => plugin.awaitsRequests);
 }
 
 /** The longest recovery period that the faults of the scenario justify, or 0. */
 export async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<number> {
   const { plugin: target } = await catalog.target(scenario.target);
   if (scenario.nemeses.length === 0) return 0;
+  if (scenario.rounds !== undefined) {
+    const ofRounds = roundScenarios(scenario).map((each) => longRecoveryS(each, catalog));
+    return Math.max(...(await Promise.all(ofRounds)));
+  }
   // The schedule of a recipe or a failover seed has outages that outlast sessions and leases.
   if (scenario.schedule !== undefined) return SILENT_RECOVERY_S;
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));

@@ -125,7 +125,7 @@ class AdaptiveLoad extends Combinator {
 
   #meanGapNs(index: number): number {
     const { activity, fittedRate } = this.#config;
-    const meanGapNs = fittedRate === undefined ? this.#config.meanGapNs : 1e9 / fittedRate.current;
+    const meanGapNs = Math.max(this.#config.meanGapNs, 1e9 / (fittedRate?.current ?? Infinity));
     const serving = activity.endpoints.filter(({ isServing, isMuted }) => isServing && !isMuted).length;
     const share = activity.endpoints[index]!.isServing ? 1 / Math.max(1, serving) : PROBE_RATIO;
     return Math.ceil(meanGapNs / share);

@@ -4,7 +4,7 @@ import type { Cluster } from '../../core/cluster.ts';
 import { type ClusterEvidence, gatheredEvidence } from '../../core/cluster-evidence.ts';
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import type { NodeOutage } from '../../core/outage.ts';
-import { isShrunk } from '../../core/scenario.ts';
+import { isShrunk, type Scenario } from '../../core/scenario.ts';
 import type { RunEvidence } from '../../core/verdict/run-evidence.ts';
 import type { Counts } from '../../core/verdict/run-result.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -30,6 +30,9 @@ export interface Measurements
   readonly counts: Counts;
   readonly durationMs: number;
   readonly trace?: Cluster['trace'];
+  /** The number of simulated events until the first success, and until the beginning of each round. */
+  readonly bootEvents?: number | undefined;
+  readonly eventsAtRounds?: readonly number[] | undefined;
   /** Only for a run with a recorder. */
   readonly outages?: readonly NodeOutage[];
   /** The nemeses that declare `awaitsRequests`. */
@@ -56,7 +59,7 @@ export async function collect(
     ...measured
   } = cluster.evidence?.() ?? gatheredEvidence(cluster);
   const evidence = {
-    ...runEvidence(system, round),
+    ...runEvidence(system, round, scenario),
     ...(await recordEvidence(system, round.records)),
     ...withoutEmptyFields(stored),
     ...inherited,
@@ -75,17 +78,18 @@ export async function collect(
   return { record, measurements: measure(system, round, measured) };
 }
 
-function runEvidence(system: System, { load, end }: Round): RunEvidence {
+function runEvidence(system: System, { load, end }: Round, scenario: Scenario): RunEvidence {
   const { journal, signal } = system;
   const { history } = journal;
   const { durationMs: _durationMs, observed: _observed, ...gaps } = end;
-  const { incomplete } = load.wait;
+  const { incomplete, rounds } = load.wait;
   const fittedRate = load.fittedRate?.lowered;
   return {
     historyLines: history.length,
     logLines: journal.logs.length === 0 ? 0 : journal.logLineCount,
     isExternal: isExternal(system),
-    nemeses: testedNemeses(system),
+    nemeses: testedNemeses(system, scenario),
+    ...(rounds && { rounds: rounds.spans }),
     accesses: history.accesses,
     ...(history.notation !== undefined && { notation: history.notation }),
     ...withoutEmptyFields({ blindSelectors: blindSelectors(system.scenario, system.parts) }),
@@ -104,8 +108,10 @@ function withoutEmptyFields(stored: Partial<Record<keyof RunEvidence, unknown>>)
 }
 
 /** A shrunk plan may have a nemesis only for a leftover heal, and then does not claim to test it. */
-function testedNemeses({ scenario, plan, parts }: System): string[] {
-  if (plan === undefined || !isShrunk(scenario)) return parts.nemeses.map(({ name }) => name);
+function testedNemeses({ scenario, plan, parts }: System, final: Scenario): string[] {
+  // The final scenario lacks the nemeses of rounds that never began.
+  const listed = parts.nemeses.filter((_, i) => final.nemeses.includes(scenario.nemeses[i]!));
+  if (plan === undefined || !isShrunk(scenario)) return listed.map(({ name }) => name);
   const used = new Set(plan.ops.map(({ f }) => f));
   return parts.nemeses
     .filter(
@@ -137,6 +143,8 @@ function measure(system: System, { load, end }: Round, measured: ClusterEvidence
     counts: countOutcomes(journal.history),
     durationMs,
     trace: cluster.trace,
+    bootEvents: journal.bootEvents,
+    eventsAtRounds: load.wait.rounds?.eventCounts,
     code,
     ...facts,
     awaitingNemeses: parts.nemeses.filter(({ awaitsRequests }) => awaitsRequests).map(({ name }) => name),

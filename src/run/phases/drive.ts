@@ -54,12 +54,13 @@ export async function drive(system: StartedSystem, options: DriveOptions): Promi
 
 function rateFitter({ scenario, plan, parts, cluster }: System, wait: RecoveryWait): FittedRate | undefined {
   if (!scenario.fitsRate || plan !== undefined) return undefined;
+  const rateMax = Math.max(scenario.rate, ...(scenario.rounds ?? []).map(({ rate }) => rate));
   const overload = new OverloadDetector({
     nemeses: parts.nemeses,
     opTimeoutNs: scenario.opTimeoutS * 1e9,
     isRecoveryExtended: () => wait.periods.isExtended,
   });
-  return new FittedRate(scenario.rate, () => cluster.isSaturated === true, overload);
+  return new FittedRate(rateMax, () => cluster.isSaturated === true, overload);
 }
 
 /** Returns the end of the run if a livelock or a hang has stopped the load. */
@@ -93,10 +94,12 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
   const extendedFor = new Set<string>();
   const observe = (op: NewOp): void => {
     if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;
+    if (counts.ok > 0) journal.bootEvents ??= cluster.trace?.length;
     fittedRate?.observe(op);
+    wait.rounds?.observe(op);
     cluster.observe?.(op);
   };
-  const { periods, shortRecovery } = wait;
+  const { periods, shortRecovery, rounds } = wait;
   const skipsFinalReads = (): boolean => wait.skipsFinalReads();
   const live = {
     history,
@@ -106,6 +109,7 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
     shortRecovery,
     fittedRate,
     periods,
+    rounds,
     skipsFinalReads,
   };
   const interpreter = new Interpreter({
@@ -114,6 +118,7 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
     cluster,
     nemeses: parts.nemeses,
     eligibleNodes: parts.eligibleNodes,
+    view: rounds?.view,
     seed: scenario.seed,
     forks: scenario.forks,
     opTimeoutMs: scenario.opTimeoutS * 1000,
@@ -122,7 +127,10 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
   });
   if (triggers !== undefined) triggers.onFire = () => interpreter.poll();
   if (activity !== undefined) activity.onEvent = () => interpreter.poll();
-  options.onBegin?.(liveProgress(cluster, journal, counts, extendedFor));
+  options.onBegin?.({
+    ...liveProgress(cluster, journal, counts, extendedFor),
+    roundCount: () => rounds?.spans.length ?? 0,
+  });
   return interpreter;
 }
 

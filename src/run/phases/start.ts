@@ -4,6 +4,7 @@ import type { ClusterObservers } from '../../core/cluster-observers.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import { leads } from '../../core/faults/victims.ts';
 import type { NodeEvent } from '../../core/node-event.ts';
+import { roundScenarios } from '../../core/scenario-rounds.ts';
 import type { ClusterSpec } from '../../deployments/deployment.ts';
 import { watchRecords } from '../changed-records.ts';
 import { rejectOldData, unlearnedReason } from '../client-check.ts';
@@ -31,10 +32,8 @@ export interface StartedSystem extends System {
 /** The caller must close the cluster, unless this throws. */
 export async function start(setup: Setup, options: StartOptions): Promise<StartedSystem> {
   const { scenario, plan, parts, catalog } = setup;
-  const journal = new Journal(
-    setup,
-    scenario.pace !== undefined && plan === undefined ? scenario : undefined,
-  );
+  const isPaced = roundScenarios(scenario).some(({ pace }) => pace !== undefined);
+  const journal = new Journal(setup, isPaced && plan === undefined ? scenario : undefined);
   const fileGuard = UserFileGuard.forExistingTests(parts, catalog);
   const cluster = await parts.deployment.start(recordedSpec(setup, journal, options));
   const system = { ...setup, cluster, journal };
@@ -63,7 +62,8 @@ function recordedSpec(setup: Setup, journal: Journal, options: StartOptions): Cl
     journal.outages.add(event);
     observers.onNodeEvent?.(event);
   };
-  const { triggers: patterns, nemesisIntervalS } = scenario;
+  const { nemesisIntervalS } = scenario;
+  const patterns = roundScenarios(scenario).find(({ triggers }) => triggers)?.triggers;
   // A plan already contains the faults that the triggers injected.
   const hasTriggers = patterns !== undefined && plan === undefined;
   return {

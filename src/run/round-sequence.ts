@@ -1,0 +1,173 @@
+/**
+ * Takes a run through the rounds of its scenario. After each round the faults are healed, and the load
+ * continues until the system serves. The next round begins only if the system serves within the recovery
+ * period and the run has not failed. Otherwise the run goes on to its recovery period and its final reads,
+ * and its scenario then lists only the rounds that began.
+ *
+ * No round behaves differently because it is the last, so that shorter scenario replays the run exactly.
+ */
+import type { ClusterView, Context } from '../core/context.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
+import { restrictedView } from '../core/faults/victims.ts';
+import type { Generator, GeneratorLike } from '../core/generator.ts';
+import { nextOp } from '../core/generators/ask.ts';
+import type { Stretch } from '../core/generators/between.ts';
+import { concat } from '../core/generators/concat.ts';
+import { lazy } from '../core/generators/lazy.ts';
+import { sleep } from '../core/generators/sleep.ts';
+import type { NewOp } from '../core/history/history.ts';
+import type { Scenario } from '../core/scenario.ts';
+import { type RoundSpan, type ScenarioRound, scenarioOfRound, withRounds } from '../core/scenario-rounds.ts';
+import { NS_PER_MS, NS_PER_S } from '../core/time.ts';
+import { usedCapabilities } from './capabilities.ts';
+import { effectEndNs } from './main-phase.ts';
+import { RecoveryEvidence } from './recovery-evidence.ts';
+import { eligibleNodesOf } from './resolve/node-targets.ts';
+import type { System } from './system.ts';
+
+export interface RoundOptions {
+  /** Called before each round but the first. False ends the run without this round and the later ones. */
+  mayBeginRound?(round: ScenarioRound): boolean;
+}
+
+/** A round that has begun. Its stretch ends at its time limit. */
+export interface BegunRound extends Stretch {
+  readonly scenario: Scenario;
+  readonly nemeses: readonly Nemesis[];
+}
+
+/** Returns the faults of a round and their heals, as a generator for the nemesis thread. */
+type RoundFaults = (round: BegunRound) => GeneratorLike;
+
+interface Entry extends BegunRound {
+  readonly view: ClusterView;
+  healedNs?: number;
+  /** What follows the round. A generator is polled repeatedly, and must get the same decision each time. */
+  sequel?: GeneratorLike;
+}
+
+/** All states of the run's generator share this object. */
+export class RoundSequence {
+  readonly evidence: RecoveryEvidence;
+  /** In the simulator, the number of events before each round. */
+  readonly eventCounts: number[] = [];
+  readonly #system: System;
+  readonly #rounds: readonly ScenarioRound[];
+  readonly #mayBegin: (round: ScenarioRound) => boolean;
+  readonly #entries: Entry[] = [];
+  #lastEffectNs = 0;
+
+  constructor(system: System, mayBegin: (round: ScenarioRound) => boolean) {
+    this.#system = system;
+    this.#rounds = system.scenario.rounds!;
+    this.#mayBegin = mayBegin;
+    this.evidence = new RecoveryEvidence(system.scenario);
+  }
+
+  /** The cluster as the nemeses of the current round see it. */
+  get view(): ClusterView {
+    const current = (): ClusterView => this.#entries.at(-1)?.view ?? this.#system.cluster.view;
+    return {
+      get nodes() {
+        return current().nodes;
+      },
+      get steps() {
+        return current().steps;
+      },
+    };
+  }
+
+  /** The round whose time limit has not passed, and whose faults are not over. */
+  activeAt(timeNs: number): BegunRound | undefined {
+    const latest = this.#entries.at(-1);
+    return latest !== undefined && latest.healedNs === undefined && timeNs < latest.endNs
+      ? latest
+      : undefined;
+  }
+
+  get spans(): RoundSpan[] {
+    return this.#entries.map(({ beginNs, healedNs }) => ({
+      beginMs: beginNs / NS_PER_MS,
+      ...(healedNs !== undefined && { healedMs: healedNs / NS_PER_MS }),
+    }));
+  }
+
+  /** The scenario without the rounds that have not begun. It retains at least the first. */
+  shortened(scenario: Scenario): Scenario {
+    const count = Math.max(1, this.#entries.length);
+    if (count === this.#rounds.length) return scenario;
+    const { parts } = this.#system;
+    const shorter = withRounds(scenario, this.#rounds.slice(0, count));
+    const used = usedCapabilities({ ...parts, nemeses: this.#nemesesNamed(shorter.nemeses) });
+    const all = new Set([...usedCapabilities(parts), ...(scenario.preparedFor ?? [])]);
+    const preparedFor = [...all].filter((each) => !used.includes(each));
+    return preparedFor.length === 0 ? shorter : { ...shorter, preparedFor };
+  }
+
+  /** Takes each event of the history. */
+  observe(op: NewOp): void {
+    if (op.process !== 'nemesis') {
+      this.evidence.observe(op, op.process % this.#system.scenario.concurrency);
+      return;
+    }
+    this.#lastEffectNs = Math.max(this.#lastEffectNs, effectEndNs(op));
+    this.evidence.restart(this.#lastEffectNs);
+  }
+
+  /** The faults of all rounds. The first round begins when the generator is first polled. */
+  faults(faults: RoundFaults): GeneratorLike {
+    let first: GeneratorLike | undefined;
+    return lazy(({ timeNs }) => {
+      first ??= this.#begin(faults, timeNs);
+      return first;
+    });
+  }
+
+  #begin(faults: RoundFaults, beginNs: number): GeneratorLike {
+    const { scenario: whole, parts, cluster } = this.#system;
+    const scenario = scenarioOfRound(whole, this.#rounds[this.#entries.length]!);
+    const nemeses = this.#nemesesNamed(scenario.nemeses);
+    const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout: parts.layout });
+    const view = eligibleNodes === null ? cluster.view : restrictedView(cluster.view, eligibleNodes);
+    const endNs = beginNs + Math.round(scenario.timeLimitS * NS_PER_S);
+    const entry: Entry = { scenario, nemeses, beginNs, endNs, view };
+    this.#entries.push(entry);
+    if (cluster.trace?.length !== undefined) this.eventCounts.push(cluster.trace.length);
+    const { triggers: patterns = [], nemesisIntervalS } = scenario;
+    cluster.triggers?.reset?.({ patterns, intervalMs: nemesisIntervalS * 1000, eligibleNodes });
+    const after: Generator = {
+      op: (context) => this.#afterHeals(entry, faults, context),
+      update: () => after,
+    };
+    // A generator advances only with an operation. Without the empty sleep, each poll would pass this round.
+    return concat(sleep(0), faults(entry), after);
+  }
+
+  #afterHeals(entry: Entry, faults: RoundFaults, context: Context): ReturnType<Generator['op']> {
+    const { timeNs, freeCount } = context;
+    if (entry.sequel === undefined) {
+      if (freeCount === 0) return 'pending';
+      entry.healedNs ??= timeNs;
+      const dueNs = Math.max(entry.healedNs, this.#lastEffectNs) + this.#system.scenario.recoveryS * NS_PER_S;
+      const { isServing } = this.evidence;
+      if (!isServing && timeNs < dueNs) return dueNs;
+      // A further fault would add to one that no heal has ended, and might affect a majority.
+      const isHealed = this.#system.journal.faults().every(({ untilMs }) => untilMs !== null);
+      entry.sequel = isServing && isHealed ? this.#next(faults) : null;
+    }
+    return nextOp(entry.sequel, context);
+  }
+
+  #next(faults: RoundFaults): GeneratorLike {
+    const next = this.#rounds[this.#entries.length];
+    if (next === undefined || !this.#mayBegin(next)) return null;
+    // In real time, the check of the history so far has taken a while.
+    return this.#begin(faults, this.#system.cluster.time.nowNs());
+  }
+
+  /** The scenario names a user's nemesis by its path, at the position that the plug-in has in `parts`. */
+  #nemesesNamed(names: readonly string[]): Nemesis[] {
+    const { scenario, parts } = this.#system;
+    return names.flatMap((name) => parts.nemeses[scenario.nemeses.indexOf(name)] ?? []);
+  }
+}
