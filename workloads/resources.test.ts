@@ -136,10 +136,10 @@ describe('a burst', () => {
     const history = play(load, { concurrency: 64, seed: 1, end: (op) => ({ ...respond(op), latencyNs }) });
     const writes = new Map();
     let inFlight = 0;
-    for (const { type, f, key, value } of history) {
+    for (const { type, f, key, value, timeNs } of history) {
       inFlight += type === 'invoke' ? 1 : -1;
       if (type === 'invoke' && (f === 'update' || f === 'delete'))
-        writes.set(key, [...(writes.get(key) ?? []), { f, value, inFlight }]);
+        writes.set(key, [...(writes.get(key) ?? []), { f, value, inFlight, timeNs }]);
     }
     return [...writes.values()];
   }
@@ -160,5 +160,15 @@ describe('a burst', () => {
       '/tasks if if',
       '/tasks update update',
     ]);
+  });
+
+  it.each([100e6, 2e9])('spreads an update and a delete over the %i ns that a write takes', (ns) => {
+    const duels = burstWrites(ns, [NOTES]).filter((each) => each.length === 2 && each[1].inFlight <= 3);
+    const quarters = (isMixed) => {
+      const pairs = duels.filter(([first, second]) => (first.f !== second.f) === isMixed);
+      return new Set(pairs.map(([first, second]) => Math.floor((4 * (second.timeNs - first.timeNs)) / ns)));
+    };
+    expect(quarters(true)).toEqual(new Set([0, 1, 2, 3]));
+    expect(quarters(false)).toEqual(new Set([0]));
   });
 });

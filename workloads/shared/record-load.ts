@@ -6,6 +6,10 @@
  * requests at the same moment, and most clients create records while they wait for an id. The second half of
  * a burst therefore consists of *duels*: the load waits until the server is nearly idle, and then sends two
  * conflicting writes for a record that nothing else touches. The final read of the record shows the outcome.
+ *
+ * Two updates run the same code, so they reach their critical sections together if they start together. An
+ * update and a delete do not: an update may load its record after 5 ms, when a simultaneous delete has
+ * already locked it. Most such duels therefore send the second write at a random moment during the first.
  */
 import {
   type Asked,
@@ -22,6 +26,7 @@ import {
   type ResourceShape,
   type WrittenFields,
 } from '../../src/index.ts';
+import { WriteDurations } from './write-durations.ts';
 
 const TURNS_PER_RECORD = 10;
 /** The share of turns that create a record while too few are in use, and otherwise. */
@@ -42,6 +47,8 @@ const LIST_RATIO_MAX = 0.05;
 const LISTED_PER_TURN = 2;
 /** A duel begins when at most this many operations are in flight, so that one slow request stalls nothing. */
 const IN_FLIGHT_BEFORE_DUEL_MAX = 1;
+/** The share of duels between an update and a delete in which the second write is delayed. */
+const DELAYED_DUEL_RATIO = 0.75;
 
 interface ActiveRecord {
   readonly key: Key;
@@ -68,6 +75,10 @@ interface State {
   readonly opsUntilDuels: number;
   /** In a burst: the surplus records that have had no duel yet. */
   readonly untouched: readonly Pick<ActiveRecord, 'key' | 'shape' | 'wasRead'>[];
+  /** Measured only during the duels, when the server is nearly idle. */
+  readonly durations: WriteDurations;
+  /** The time from the first write of the current duel to its second. */
+  readonly duelDelayNs: number;
 }
 
 type Turn = Partial<State> & Pick<State, 'queue'>;
@@ -80,6 +91,9 @@ class RecordLoad implements Generator {
   }
 
   op(context: Context): Asked {
+    const { queue: rest, durations, duelDelayNs } = this.#state;
+    const dueNs = durations.lastStartNs + duelDelayNs;
+    if (rest.length > 0 && duelDelayNs > 0 && context.timeNs < dueNs) return dueNs;
     const turn = this.#turn(context);
     if (turn === undefined) return 'pending';
     const [op, ...queue] = turn.queue;
@@ -91,10 +105,16 @@ class RecordLoad implements Generator {
     const state = this.#state;
     if (state.queue.length > 0) return state;
     if (state.opsUntilDuels > 0) return nextTurn(state, random);
-    return threadCount - freeCount <= IN_FLIGHT_BEFORE_DUEL_MAX ? nextDuel(state, random) : undefined;
+    if (threadCount - freeCount > IN_FLIGHT_BEFORE_DUEL_MAX) return undefined;
+    const duel = nextDuel(state, random);
+    const isMixed = new Set(duel.queue.map(({ f }) => f)).size > 1;
+    const isDelayed = isMixed && random.chance(DELAYED_DUEL_RATIO);
+    return { ...duel, duelDelayNs: isDelayed ? random.int(state.durations.medianNs() + 1) : 0 };
   }
 
-  update({ random }: Context, { op }: GeneratorEvent): Generator {
+  update({ random, timeNs }: Context, { op }: GeneratorEvent): Generator {
+    if (this.#state.opsUntilDuels < 0 && (op.f === 'update' || op.f === 'delete'))
+      return this.#with({ durations: this.#state.durations.after(op, timeNs) });
     if (op.type === 'invoke') return this;
     if (op.f === 'create') return this.#afterCreate(op, random);
     if (op.f !== 'read' || op.type !== 'ok' || !(op.value as ReadValue).fields) return this;
@@ -146,6 +166,8 @@ export function recordLoad(
     retriable: [],
     opsUntilDuels,
     untouched: [],
+    durations: new WriteDurations(),
+    duelDelayNs: 0,
   });
 }
 
