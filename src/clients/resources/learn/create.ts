@@ -162,6 +162,14 @@ class CreateSearch {
         !UNSUPPORTED.includes(lastResponse(each)?.status) &&
         this.#firstRejections.every((other) => other === each || said(other) !== said(each)),
     );
+    // A server that validates before it authenticates rejects a mark first, and only a later create with 401.
+    const denied = this.#rejections.find((each) => lastResponse(each)?.status === 401);
+    if (denied !== undefined && denied !== first)
+      return this.#lab.misfit(
+        'create',
+        [denied],
+        `no create succeeded: ${this.#lab.reason(denied)}; ${advice(401)}`,
+      );
     const { status } = lastResponse(first) ?? {};
     const isWithheld = this.#objections.size > 0 && !UNSUPPORTED.includes(status);
     const next = isWithheld ? `no create with fewer marks was sent, ${this.#withheld()}` : advice(status);

@@ -364,3 +364,12 @@ it.each([
   expect(yaml.includes('{changes}')).toBe(operation === 'update');
   expect((await learnedFrom({ style, given: parse(yaml).resources[PATH] })).facts[operation]).toBeTruthy();
 });
+
+it('asks for credentials if the server validates a create before it authenticates the client', async () => {
+  const respond = ({ method, body }) => {
+    if (method === 'GET') return [200, []];
+    return body?.status === 'draft' ? [401, { error: 'log in' }] : [400, { error: 'unknown status' }];
+  };
+  const { problem } = await checked({ [PATH]: { example: { title: 'a', status: 'draft' } } }, respond);
+  expect(problem).toMatch(/no create succeeded: .*401.*needs credentials/);
+});
