@@ -7,9 +7,10 @@
  * No round behaves differently because it is the last, so that shorter scenario replays the run exactly.
  */
 import type { ClusterView, Context } from '../core/context.ts';
+import { provesNemesis } from '../core/faults/fault-record.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { restrictedView } from '../core/faults/victims.ts';
-import type { Generator, GeneratorLike } from '../core/generator.ts';
+import type { Asked, Generator, GeneratorLike } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Stretch } from '../core/generators/between.ts';
 import { concat } from '../core/generators/concat.ts';
@@ -36,14 +37,19 @@ export interface BegunRound extends Stretch {
   readonly nemeses: readonly Nemesis[];
 }
 
-/** Returns the faults of a round and their heals, as a generator for the nemesis thread. */
-type RoundFaults = (round: BegunRound) => GeneratorLike;
+/** Makes generators for the nemesis thread. Each of them ends with the heals of its faults. */
+export interface RoundFaults {
+  regular(round: BegunRound): GeneratorLike;
+  /** One brief fault of the nemesis. */
+  makeUp(round: BegunRound, nemesis: Nemesis): GeneratorLike;
+}
+
+/** A nemesis that has not taken effect in the run gets up to this many make-up faults in each of its rounds. */
+const MAKE_UP_ATTEMPTS_MAX = 3;
 
 interface Entry extends BegunRound {
   readonly view: ClusterView;
   healedNs?: number;
-  /** What follows the round. A generator is polled repeatedly, and must get the same decision each time. */
-  sequel?: GeneratorLike;
 }
 
 /** All states of the run's generator share this object. */
@@ -135,27 +141,42 @@ export class RoundSequence {
     if (cluster.trace?.length !== undefined) this.eventCounts.push(cluster.trace.length);
     const { triggers: patterns = [], nemesisIntervalS } = scenario;
     cluster.triggers?.reset?.({ patterns, intervalMs: nemesisIntervalS * 1000, eligibleNodes });
-    const after: Generator = {
-      op: (context) => this.#afterHeals(entry, faults, context),
-      update: () => after,
-    };
     // A generator advances only with an operation. Without the empty sleep, each poll would pass this round.
-    return concat(sleep(0), faults(entry), after);
+    return concat(sleep(0), faults.regular(entry), this.#afterHeals(entry, faults, MAKE_UP_ATTEMPTS_MAX));
   }
 
-  #afterHeals(entry: Entry, faults: RoundFaults, context: Context): ReturnType<Generator['op']> {
-    const { timeNs, freeCount } = context;
-    if (entry.sequel === undefined) {
-      if (freeCount === 0) return 'pending';
-      entry.healedNs ??= timeNs;
-      const dueNs = Math.max(entry.healedNs, this.#lastEffectNs) + this.#system.scenario.recoveryS * NS_PER_S;
-      const { isServing } = this.evidence;
-      if (!isServing && timeNs < dueNs) return dueNs;
+  /** Waits until the system serves, and continues with make-up faults or the next round. */
+  #afterHeals(entry: Entry, faults: RoundFaults, attemptsLeft: number): Generator {
+    const { scenario, journal } = this.#system;
+    let healedNs: number | undefined;
+    // A generator is polled repeatedly, and must get the same decision each time.
+    let sequel: GeneratorLike | undefined;
+    const decide = (): GeneratorLike => {
+      const records = journal.faults();
       // A further fault would add to one that no heal has ended, and might affect a majority.
-      const isHealed = this.#system.journal.faults().every(({ untilMs }) => untilMs !== null);
-      entry.sequel = isServing && isHealed ? this.#next(faults) : null;
-    }
-    return nextOp(entry.sequel, context);
+      if (records.some(({ untilMs }) => untilMs === null)) return null;
+      const proven = records.filter(provesNemesis).map(({ nemesis }) => nemesis);
+      const idle = entry.nemeses.filter(({ name }) => !proven.includes(name));
+      // A schedule lists exactly the faults that its author wants.
+      if (idle.length === 0 || attemptsLeft === 0 || entry.scenario.schedule !== undefined)
+        return this.#next(faults);
+      const makeUps = idle.map((nemesis) => faults.makeUp(entry, nemesis));
+      return concat(sleep(0), ...makeUps, this.#afterHeals(entry, faults, attemptsLeft - 1));
+    };
+    const op = (context: Context): Asked => {
+      if (sequel === undefined) {
+        if (context.freeCount === 0) return 'pending';
+        healedNs ??= context.timeNs;
+        entry.healedNs = healedNs;
+        const dueNs = Math.max(healedNs, this.#lastEffectNs) + scenario.recoveryS * NS_PER_S;
+        const { isServing } = this.evidence;
+        if (!isServing && context.timeNs < dueNs) return dueNs;
+        sequel = isServing ? decide() : null;
+      }
+      return nextOp(sequel, context);
+    };
+    const generator: Generator = { op, update: () => generator };
+    return generator;
   }
 
   #next(faults: RoundFaults): GeneratorLike {

@@ -34,7 +34,7 @@ import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { needsOutageLimit, withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
 import { repeatedHeals } from './repeated-heals.ts';
-import type { BegunRound } from './round-sequence.ts';
+import type { RoundFaults } from './round-sequence.ts';
 import { type Round, roundsOf } from './rounds.ts';
 import { firstFault, scheduledFaults } from './scheduled-faults.ts';
 import { triggeredFaults } from './triggered-faults.ts';
@@ -88,9 +88,21 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
             : faultsOf(scenario, injection, startNs),
       ),
     );
-  const roundFaults = (round: BegunRound): GeneratorLike => {
-    const own = injectionOf(round.scenario, round.nemeses);
-    return untilHealed(regularFaults(round.scenario, own, round.beginNs), own);
+  const roundFaults: RoundFaults = {
+    regular(round) {
+      const own = injectionOf(round.scenario, round.nemeses);
+      return untilHealed(regularFaults(round.scenario, own, round.beginNs), own);
+    },
+    makeUp(round, nemesis) {
+      const own = injectionOf(round.scenario, [nemesis]);
+      const options = { ...own.optionsOf(nemesis), isMakeUp: true };
+      return untilHealed(
+        synchronize(
+          lazy(({ timeNs }) => concat(sleep(0), makeUpFault(round.scenario, nemesis, options, timeNs))),
+        ),
+        own,
+      );
+    },
   };
   const faultPhase =
     rounds === undefined

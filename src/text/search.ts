@@ -33,7 +33,10 @@ export function searchLines(soak: SoakResult): string[] {
     items.length === 0 ? [] : [labelled('', `${title}: ${items.join(', ')}`)];
   return [
     ...(search.topology === undefined ? [] : topologyLines(search.topology)),
-    labelled('recipes', 'each seed follows a recipe of faults and load; docs/reference/search.md lists them'),
+    labelled(
+      'recipes',
+      `each ${hasRounds(soak) ? 'round' : 'seed'} follows a recipe of faults and load; docs/reference/search.md lists them`,
+    ),
     ...line(
       'ran first, to see who calls whom',
       search.named?.lightBursts ? ['burst, with a light load'] : [],
@@ -51,12 +54,18 @@ function withSeedCount({ name, seeds }: RecipeCoverage): string {
   return seeds > 1 ? `${name}×${grouped(seeds)}` : name;
 }
 
-export function untriedRecipeLines({ valid, results, search }: SoakResult, label = 'recipes'): string[] {
+function hasRounds({ results }: SoakResult): boolean {
+  return results.some(({ rounds }) => rounds !== undefined);
+}
+
+export function untriedRecipeLines(soak: SoakResult, label = 'recipes'): string[] {
+  const { valid, results, search } = soak;
   const untried = valid === false ? [] : untriedRecipes(search);
   if (untried.length === 0) return [];
   const names = untried.map(({ name, seeds }) => (seeds > 0 ? `${name} (on some workloads)` : name));
   const seedsMin = untried.reduce((sum, { missingSeeds }) => sum + missingSeeds, results.length);
-  const advice = `${search?.named ? '' : 'name them with --recipe, or '}run at least ${grouped(seedsMin)} seeds`;
+  const more = hasRounds(soak) ? 'run for longer' : `run at least ${grouped(seedsMin)} seeds`;
+  const advice = `${search?.named ? '' : 'name them with --recipe, or '}${more}`;
   return [labelled(label, `not tried (${advice}): ${names.join(', ')}`)];
 }
 

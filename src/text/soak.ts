@@ -136,7 +136,7 @@ function headline(soak: SoakResult, paint: Painter): string {
   const verdict = paint.verdict(qualifiedVerdict(valid, results), valid);
   const little = littleTested(soak);
   const caveats = `${little ? `; ${little.message}` : ''}${untriedText(soak)}`;
-  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}${caveats}`;
+  return `${verdict}  soak of ${testedName(subject)}: ${totalsText(subject, totals, results)}${caveats}`;
 }
 
 function littleTested({ summary }: SoakResult): Warning | undefined {
@@ -147,12 +147,14 @@ function assertionsOf(results: readonly SeedResult[]): AssertionSummary[] {
   return mergeAssertions(results.flatMap(({ assertions = [] }) => assertions));
 }
 
-function totalsText({ seeds }: SoakSubject, totals: SeedTotals): string {
+function totalsText({ seeds }: SoakSubject, totals: SeedTotals, results: readonly SeedResult[]): string {
   const parts = (['valid', 'invalid', 'unknown'] as const)
     .filter((verdict) => totals[verdict] > 0)
     .map((verdict) => `${grouped(totals[verdict])} ${verdict}`);
   const of = totals.seeds === seeds || seeds === Infinity ? '' : ` of ${grouped(seeds)}`;
-  return [`${plural(totals.seeds, 'seed')}${of}`, ...parts].join(', ');
+  const roundCount = results.reduce((sum, { rounds }) => sum + (rounds?.length ?? 1), 0);
+  const rounds = roundCount > totals.seeds ? ` (${plural(roundCount, 'round')})` : '';
+  return [`${plural(totals.seeds, 'seed')}${of}${rounds}`, ...parts].join(', ');
 }
 
 /** The seeds with this verdict, each with its reason and its reproduce command. */

@@ -98,6 +98,14 @@ it.each([
   expect((await run({ scenario: result.scenario, catalog })).trace.hash).toBe(result.traceHash);
 });
 
+it('gives a nemesis that found no turn in its round a make-up fault', async () => {
+  const rounds = [{ nemeses: ['kill', 'pause', 'clock'], nemesisIntervalS: 1000, timeLimitS: 4 }, MIXED[1]];
+  const outcome = await ran({ ...RAFT, rounds });
+  const [{ beginMs }] = outcome.evidence.rounds;
+  const late = faultsOfRound(outcome, 0).filter(({ atMs }) => atMs >= beginMs + 4000);
+  expect([outcome.valid, ...late.map(({ nemesis }) => nemesis)]).toEqual([true, 'kill', 'pause', 'clock']);
+});
+
 it('begins no round after an anomaly', async () => {
   const stale = { nemeses: ['partition'], pace: 'adaptive', rate: 100, timeLimitS: 5 };
   const outcome = await ran({ ...RAFT, bug: 'stale-read', invariants: false, rounds: Array(20).fill(stale) });

@@ -5,6 +5,7 @@ import { isSimulated, loadMsOf, type Scenario } from '../../core/scenario.ts';
 import type { RunTracker } from '../../engine/context.ts';
 import type { Progress } from '../../run.ts';
 import { duration, grouped, plural } from '../../text/format.ts';
+import { roundText } from '../../text/round.ts';
 import type { Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress-line.ts';
 
@@ -89,6 +90,8 @@ export class RunProgress implements RunTracker {
     const { ok, fail, info } = progress.counts();
     const opsPerSecond = this.#rate({ runMs, ops: ok + fail + info });
     const leftMs = isSimulated({ on }) ? (wallMs / Math.max(runMs, 1)) * (totalMs - runMs) : totalMs - runMs;
+    // The waits between rounds, and the budget of a soak, make the length of such a run unknown.
+    if (this.#scenario.rounds !== undefined) return this.#inRound(progress, runMs, opsPerSecond);
     const recoveryMs = totalMs - timeLimitS * 1000;
     const recovery = recoveryMs > 0 ? ` (incl. ${seconds(recoveryMs)} recovery)` : '';
     const total = runMs > totalMs ? ' s' : `/${seconds(totalMs)}${recovery}`;
@@ -99,6 +102,15 @@ export class RunProgress implements RunTracker {
       `${grouped(opsPerSecond)} ops/s`,
       `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`,
       ...(leftMs > 0 ? estimate : [finalActivity(progress)]),
+      activeFaults(progress.activeFaults()),
+    ].join('  ');
+  }
+
+  #inRound(progress: Progress, runMs: number, opsPerSecond: number): string {
+    return [
+      `${this.#scenario.on} ${(runMs / 1000).toFixed(1)} s`,
+      roundText(this.#scenario, progress.roundCount?.()) ?? 'load',
+      `${grouped(opsPerSecond)} ops/s`,
       activeFaults(progress.activeFaults()),
     ].join('  ');
   }

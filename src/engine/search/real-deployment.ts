@@ -19,7 +19,7 @@ export const OVERHEAD_S = 15;
 /** A shorter seed would be mostly overhead, and might end before a killed node has restarted. */
 export const TIME_LIMIT_S_MIN = 10;
 /** A round has no overhead to outweigh. It lasts this long, or for this many nemesis intervals. */
-const ROUND = { timeLimitS: 6, intervals: 6 } as const;
+const ROUND = { timeLimitS: 6, intervals: 4 } as const;
 /** No invariant sees the state of a real node, so it takes more operations to expose a bug. */
 const RAISED_RATE = { factor: 5, max: 200 } as const;
 /** A condensed load lasts this long, or for this many nemesis intervals if its faults are long. */

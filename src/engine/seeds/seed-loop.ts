@@ -212,7 +212,9 @@ async function runInWorkers<Job extends SeedJob>(
   let lastCheck: Promise<SharedCheck | undefined> = Promise.resolve(undefined);
   const outstanding = new OutstandingSeeds<Job>(clock, loop.tracker);
   const onStatus = (status: SeedStatus, job: Job): void => {
-    const seed = { ...status, seed: seedOf(job.spec), recipe: recipeName(job.spec) };
+    // The phase of a seed with rounds names the recipe of the current one.
+    const recipe = status.scenario?.rounds === undefined ? recipeName(job.spec) : undefined;
+    const seed = { ...status, seed: seedOf(job.spec), recipe };
     outstanding.report(job, seed);
     loop.onStatus?.(seed);
   };
