@@ -73,6 +73,7 @@ export function goodput(options: GoodputOptions = {}): Checker {
     name: NAME,
     anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['work-in-vain', 'turned-away-without-need', 'urgent-turned-away'],
+    measuresSpeed: true,
     ...configurable(goodput, options),
     check: (history, context) => check(history, context, vainRatio),
   };

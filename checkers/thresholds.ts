@@ -37,6 +37,7 @@ export function thresholds(options: ThresholdsOptions = {}): Checker {
     name: NAME,
     anomalyTraits: { 'low-availability': TRAITS.unserved, 'high-latency': TRAITS.unserved },
     curableByWaiting: ['low-availability', 'high-latency'],
+    measuresSpeed: true,
     ...configurable(thresholds, options),
     check: (history, context) => check(history, context, options),
   };

@@ -49,6 +49,7 @@ export function fairShare(options: FairShareOptions = {}): Checker {
     name: NAME,
     anomalyTraits: { 'unfair-share': TRAITS.inconsistent },
     curableByWaiting: ['unfair-share'],
+    measuresSpeed: true,
     ...configurable(fairShare, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, boundMs)),
   };

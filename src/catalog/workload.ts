@@ -37,6 +37,7 @@ const CHECKER_FIELDS = {
   name: null,
   readsLogs: null,
   needsFaultFreeRuns: null,
+  measuresSpeed: null,
   isAuxiliary: null,
   curableByWaiting: null,
   anomalyTraits: null,

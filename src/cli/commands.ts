@@ -146,7 +146,7 @@ const soak: CommandSpec = {
       jobs: {
         short: 'j',
         takes: 'N',
-        doc: 'Seeds at a time (default: one per core on sim, up to 8 on compose, and 1 elsewhere)',
+        doc: 'Seeds at a time (default: one per core on sim, up to 8 on docker and compose, and 1 elsewhere)',
       },
       search: {
         takes: 'NAME',

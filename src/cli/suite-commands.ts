@@ -20,7 +20,11 @@ export const suite: CommandSpec = {
   summary: 'Run a matrix of targets, workloads and faults, and compare with the previous run',
   groups: {
     'Suite:': {
-      jobs: { short: 'j', takes: 'N', doc: 'Simulated runs at a time (default: one per core)' },
+      jobs: {
+        short: 'j',
+        takes: 'N',
+        doc: 'Runs at a time (default: one per core on sim, and up to 8 on docker)',
+      },
       budget: {
         takes: 'TIME',
         doc: 'Time for all seeds, in place of the budget in the file; shrinking takes extra time',

@@ -6,18 +6,23 @@
 export class RunSeries {
   /** Whether a run may start while earlier ones are in flight. See `Deployment.overlapObstacle`. */
   readonly overlaps: boolean;
-  readonly #values = new Map<string, unknown>();
+  readonly #values = new Map<string, Promise<unknown>>();
   readonly #removals: (() => Promise<void>)[] = [];
 
   constructor(overlaps = false) {
     this.overlaps = overlaps;
   }
 
-  /** The value that an earlier run has made under this key. A failure is not retained. */
+  /** The value that another run has made under this key, or is making. A failure is not shared. */
   async shared<T>(key: string, make: () => Promise<T>, remove?: (value: T) => Promise<void>): Promise<T> {
-    if (this.#values.has(key)) return this.#values.get(key) as T;
-    const value = await make();
-    this.#values.set(key, value);
+    const known = this.#values.get(key) as Promise<T> | undefined;
+    if (known !== undefined) return known.catch(() => this.shared(key, make, remove));
+    const making = make().catch((error: unknown) => {
+      this.#values.delete(key);
+      throw error;
+    });
+    this.#values.set(key, making);
+    const value = await making;
     if (remove !== undefined) this.#removals.push(() => remove(value));
     return value;
   }

@@ -168,7 +168,13 @@ export interface Deployment {
   /** The other host that `available` would contact, if any. */
   remoteHost?(): string | undefined;
   /** What keeps real runs of this target from overlapping. Without this method, they never overlap. */
-  overlapObstacle?(target: LoadedTarget, scenario: Scenario): Promise<OverlapObstacle | undefined>;
+  overlapObstacle?(
+    target: LoadedTarget,
+    scenario: Scenario,
+    isBundled: boolean,
+  ): Promise<OverlapObstacle | undefined>;
+  /** Its nodes cannot connect to anything outside their run, such as a database that runs would share. */
+  readonly hasClosedNetwork?: true;
   start(spec: ClusterSpec): MaybePromise<Cluster>;
   /**
    * Removes what runs have left behind whose control process is gone; returns a message per action. For

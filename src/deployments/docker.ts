@@ -9,6 +9,7 @@ import { remoteEngineHost } from './docker/context.ts';
 import { connectEngine, isEngineMissing } from './docker/engine.ts';
 import { healEngine } from './docker/heal.ts';
 import { DockerMachines } from './docker/machines.ts';
+import { overlapObstacle } from './docker/overlap.ts';
 import {
   AGENT_CAPABILITIES,
   AgentBackend,
@@ -53,6 +54,8 @@ const docker: Deployment = {
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   available,
   remoteHost: remoteEngineHost,
+  overlapObstacle,
+  hasClosedNetwork: true,
   start(spec) {
     checkBuilt();
     return RealCluster.start(spec, async (backend) =>

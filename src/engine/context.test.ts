@@ -21,3 +21,11 @@ it('a series removes what it has shared after an error, and a failed removal is 
   expect(remove.mock.calls).toEqual([['pool']]);
   expect(note.mock.calls).toEqual([[expect.stringContaining('engine lost')]]);
 });
+
+it('overlapping runs share a value that is still being made, but not its failure', async () => {
+  const series = new RunSeries(true);
+  let count = 0;
+  const make = async () => (++count === 1 ? Promise.reject(new Error('no')) : count);
+  const results = await Promise.allSettled([1, 2, 3].map(() => series.shared('key', make)));
+  expect(results.map((each) => each.value)).toEqual([undefined, 2, 2]);
+});

@@ -74,6 +74,8 @@ export interface SeedTracker {
   phase(activity: string | null): void;
   /** How far the oldest slow seed has got; null if there is none. */
   running?(seed: RunningSeed | null): void;
+  /** `runs` returns the overlapping real seeds whose load has begun. */
+  watch?(runs: () => readonly Progress[]): void;
   end(): void;
 }
 

@@ -298,10 +298,11 @@ async function planSoak(
   };
   const isGuided = open === 'sampled' && search !== 'random';
   if (deployment.deterministic !== true) {
-    const seedsMax = Math.min(seeds, await overlapLimit(first, workers, context));
+    const limit = await overlapLimit(first, workers, context);
+    const seedsMax = Math.min(seeds, limit.seedsMax);
     const execution: Execution =
       seedsMax > 1
-        ? { kind: 'overlapping', recording, seedsMax, isTentative: workers === undefined }
+        ? { kind: 'overlapping', recording, ...limit, seedsMax }
         : { kind: 'recorded', recording, isSeries: seeds > 1 };
     return { subject: { ...subject, jobs: seedsMax }, execution, isGuided };
   }

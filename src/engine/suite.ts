@@ -7,6 +7,7 @@ import { displayPath, plural } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import { cellCount } from '../views/suite-names.ts';
 import type { Context } from './context.ts';
+import { suiteOverlapLimit } from './seeds/overlap-limit.ts';
 import { Checkpoints } from './suite/checkpoints.ts';
 import { type OpenRequest, openBaseline, openSuite } from './suite/directory.ts';
 import { explore, simulatedAmong } from './suite/explore.ts';
@@ -18,12 +19,15 @@ import { measureOrigins } from './suite/origin.ts';
 import { retryFailures } from './suite/retry.ts';
 import { shardText } from './suite/shard.ts';
 import type { SuiteStore } from './suite/suite-store.ts';
+import { inputOf } from './suite/unit.ts';
 
 export interface SuiteRequest extends OpenRequest {
   /** Seconds for shrinking one failure. */
   readonly shrinkS: number;
   readonly failFast: boolean;
   readonly jobs: number;
+  /** The most real seeds that may overlap, if the user has given a limit. */
+  readonly realJobs?: number | undefined;
 }
 
 export async function suite(request: SuiteRequest, context: Context): Promise<FinishedSuite> {
@@ -38,9 +42,11 @@ export async function suite(request: SuiteRequest, context: Context): Promise<Fi
     let isExplored = false;
     const state = () => ({ store, previous, records: store.records, errors, isExplored });
     const checkpoints = new Checkpoints(state, context);
-    const work = { ...request, cells, store, previous, known, onFailure: () => checkpoints.schedule() };
-    // Real runs take place one at a time.
-    const jobs = (await simulatedAmong(cells, context)).length > 0 ? request.jobs : 1;
+    const deployments = [...new Set(cells.map((cell) => inputOf(cell).on!))];
+    const overlap = await suiteOverlapLimit(deployments, request.realJobs, context.catalog);
+    const onFailure = (): void => checkpoints.schedule();
+    const work = { ...request, cells, store, previous, known, overlap, onFailure };
+    const jobs = (await simulatedAmong(cells, context)).length > 0 ? request.jobs : overlap.seedsMax;
     context.observer.note(announcement(store, jobs));
     try {
       await retryFailures(work, context);

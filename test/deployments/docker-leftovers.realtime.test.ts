@@ -2,9 +2,12 @@
  * A Docker run leaves only its run directory behind, however it ends. Several runs are made in sequence, and
  * some get SIGKILL at a random moment. For more: LEFTOVERS_RUNS=20 npx vitest run leftovers
  */
+import { spawn } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import Dockerode from 'dockerode';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import docker from '../../src/deployments/docker.ts';
@@ -26,6 +29,8 @@ const RUN_MS_MAX = 180_000;
 const POLL_MS = 200;
 /** Covers the time from before setup until after the load has started. */
 const MOMENT_MS_MAX = 15_000;
+
+const SERIES = path.join(import.meta.dirname, '../fixtures/overlapping-clusters.mjs');
 
 const user = new User();
 /** Every process that a run starts on this machine inherits it. */
@@ -81,6 +86,19 @@ describe.runIf(available)(titled('a run in containers leaves nothing behind', re
     await run;
     await until(async () => (await leftovers()).length === 0, POLL_MS);
     expect((await user.run('heal')).stdout).not.toContain(user.dir);
+  });
+
+  test('killed by SIGKILL with two clusters of a series, one of them idle', {
+    timeout: RUN_MS_MAX,
+  }, async () => {
+    const child = spawn(process.execPath, [SERIES], { cwd: user.dir, stdio: ['ignore', 'pipe', 'inherit'] });
+    const [addresses] = await once(createInterface(child.stdout), 'line');
+    const [first, second, third] = JSON.parse(addresses);
+    expect(second).not.toBe(first);
+    expect([first, second]).toContain(third);
+    expect((await leftovers()).filter((name) => name.includes('faultline-')).length).toBe(4);
+    child.kill('SIGKILL');
+    await until(async () => (await leftovers()).length === 0, POLL_MS);
   });
 
   // Starts several clusters, and kills one at a random moment.

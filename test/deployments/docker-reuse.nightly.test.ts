@@ -77,7 +77,9 @@ describe.runIf(available)(titled('a series of runs in containers', reason), () =
     LONG,
     async (signal) => {
       const user = new User();
-      const soak = user.start('soak raft --on docker --nodes 1 --nemesis none --rate 20 -t 2 --no-report');
+      const soak = user.start(
+        'soak raft --on docker --nodes 1 --nemesis none --rate 20 -t 2 -j 1 --no-report',
+      );
       let output = '';
       soak.stderr.on('data', (text) => {
         output += text;

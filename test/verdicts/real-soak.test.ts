@@ -37,7 +37,8 @@ function posingCatalog(alter = (_cluster) => {}) {
   catalog.find = async (kind, name) => {
     const found = await find(kind, name);
     if (kind !== 'deployment') return found;
-    return { ...found, plugin: { ...found.plugin, start, available, whyNotServer: undefined } };
+    const without = { whyNotServer: undefined, overlapObstacle: undefined };
+    return { ...found, plugin: { ...found.plugin, start, available, ...without } };
   };
   return catalog;
 }

@@ -35,6 +35,7 @@ export const suite: Command = async (options, session) => {
     ...given,
     ...directoriesOf(options),
     jobs,
+    realJobs: options.has('jobs') ? jobs : undefined,
     shard: shard === undefined ? null : shardOf(shard),
     night: options.text('night'),
     resume: options.flag('resume'),

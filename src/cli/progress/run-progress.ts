@@ -102,7 +102,7 @@ export class RunProgress implements RunTracker {
       `${grouped(opsPerSecond)} ops/s`,
       `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`,
       ...(leftMs > 0 ? estimate : [finalActivity(progress)]),
-      activeFaults(progress.activeFaults()),
+      faultsText(progress),
     ].join('  ');
   }
 
@@ -136,6 +136,10 @@ function finalActivity(progress: Progress): string {
   const waitedMs = pending === undefined ? 0 : (progress.nowNs() - pending.timeNs) / 1e6;
   if (waitedMs >= LONG_WAIT_MS) return `waiting for the operation "${pending!.f}" … ${duration(waitedMs)}`;
   return extendedFor.length === 0 ? 'finishing' : `extended to test ${extendedFor.join(', ')}`;
+}
+
+export function faultsText(progress: Progress): string {
+  return activeFaults(progress.activeFaults());
 }
 
 function activeFaults(faults: readonly FaultRecord[]): string {

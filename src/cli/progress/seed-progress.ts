@@ -1,10 +1,12 @@
 /** The progress line of a soak or a suite. */
 import type { SeedsExtent, SeedTracker } from '../../engine/context.ts';
+import type { Progress } from '../../run.ts';
 import { duration, grouped, speed } from '../../text/format.ts';
 import { runningSeedText } from '../../text/running-seed.ts';
 import type { RunningSeed } from '../../views/seed-status.ts';
 import type { Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress-line.ts';
+import { faultsText } from './run-progress.ts';
 
 export class SeedProgress implements SeedTracker {
   readonly #extent: SeedsExtent;
@@ -17,6 +19,7 @@ export class SeedProgress implements SeedTracker {
   #runMs = 0;
   #activity: string | null = null;
   #running: RunningSeed | null = null;
+  #runs: () => readonly Progress[] = () => [];
 
   constructor(extent: SeedsExtent, terminal: Terminal) {
     this.#extent = extent;
@@ -41,6 +44,10 @@ export class SeedProgress implements SeedTracker {
     this.#running = seed;
   }
 
+  watch(runs: () => readonly Progress[]): void {
+    this.#runs = runs;
+  }
+
   end(): void {
     this.#line.end();
   }
@@ -56,6 +63,7 @@ export class SeedProgress implements SeedTracker {
     const count = `seeds ${grouped(this.#done)}${seeds === null ? '' : `/${grouped(seeds)}`}`;
     const elapsed = duration(wallMs) + (budgetMs === null ? '' : ` of ${duration(budgetMs)}`);
     const running = this.#running === null ? [] : [runningSeedText(this.#running)];
+    running.push(...this.#runs().map((progress) => `[${faultsText(progress)}]`));
     if (this.#done === 0) return [count, elapsed, ...running].join('  ');
     const leftMs = seeds === null || budgetMs !== null ? null : (wallMs / this.#done) * (seeds - this.#done);
     const perSecond = (this.#done * 1000) / wallMs;

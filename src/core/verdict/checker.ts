@@ -32,6 +32,8 @@ export interface Checker {
   readonly readsLogs?: true;
   /** It checks only runs without faults, so a guided soak must include some. */
   readonly needsFaultFreeRuns?: true;
+  /** Its verdict depends on throughput or latency, so by default no other real run overlaps with its run. */
+  readonly measuresSpeed?: true;
   /** If its situation does not occur in a run (`Examined.isSituational`), the other checkers decide. */
   readonly isAuxiliary?: boolean;
   /**

@@ -1,10 +1,9 @@
 /** Each run is a Compose project of its own. This file finds what concurrent runs would still share. */
-import { release, totalmem } from 'node:os';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import type { OverlapObstacle } from '../deployment.ts';
-import { connectEngine } from '../docker/engine.ts';
+import { unwatchedEngine } from '../docker/overlap.ts';
 import { listIn } from './isolation/sharing.ts';
 import type { ComposeModel } from './model.ts';
 import { composeTarget } from './stack.ts';
@@ -21,9 +20,7 @@ export async function overlapObstacle(
   if (shared !== undefined) return { reason: `the runs would share ${shared}`, isCertain: true };
   if (clients.hasModule)
     return { reason: "the runs would share the variables of the target's module", isCertain: false };
-  const { KernelVersion, MemTotal } = await (await connectEngine()).info();
-  if (KernelVersion === release() && MemTotal === totalmem()) return undefined;
-  return { reason: "faultline cannot watch the CPU and memory of the engine's machine", isCertain: false };
+  return unwatchedEngine();
 }
 
 /** Describes what only one project of an engine can have. Ports are published only for clients. */

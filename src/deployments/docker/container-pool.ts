@@ -1,7 +1,7 @@
 /**
  * The network and the containers that a series of runs shares. Each run gets a new agent and an empty
  * directory in each container. A container serves another run only if its agent has left it exactly as it
- * found it, and is replaced otherwise.
+ * found it, and is replaced otherwise. A pool serves one run at a time, so overlapping runs have one each.
  *
  * The pool is for programs on `Env`, which keep all their files in the node's directory. A server may write
  * anywhere, and may be unable to bind a port whose earlier connections are still in TIME_WAIT.
@@ -62,6 +62,29 @@ interface Pooled {
   hasExited: boolean;
 }
 
+/** The pools of a series. */
+export class ContainerPools {
+  readonly #all: ContainerPool[] = [];
+  readonly #idle: ContainerPool[] = [];
+
+  /** An idle pool, or a new one. It is idle again after its `release`. */
+  async take(engine: Engine, runDir: string): Promise<ContainerPool> {
+    const idle = this.#idle.pop();
+    if (idle !== undefined) return idle;
+    const onRelease = (): void => void this.#idle.push(pool);
+    const pool: ContainerPool = new ContainerPool(engine, await CleanupWatchdog.start(), runDir, onRelease);
+    this.#all.push(pool);
+    return pool;
+  }
+
+  /** A pool that cannot be removed does not keep the others from being removed. */
+  async close(): Promise<void> {
+    const closing = this.#all.map((pool) => pool.close());
+    await Promise.allSettled(closing);
+    await Promise.all(closing);
+  }
+}
+
 export class ContainerPool {
   readonly #run = randomUUID().slice(0, 8);
   readonly resource: Resource = { kind: 'docker-run', run: this.#run };
@@ -70,16 +93,14 @@ export class ContainerPool {
   readonly #labels: Labels;
   /** By address. */
   readonly #containers = new Map<string, Pooled>();
+  readonly #onRelease: () => void;
   #network: RunNetwork | undefined;
 
-  private constructor(engine: Engine, watchdog: CleanupWatchdog, firstRunDir: string) {
+  constructor(engine: Engine, watchdog: CleanupWatchdog, firstRunDir: string, onRelease: () => void) {
+    this.#onRelease = onRelease;
     this.#engine = engine;
     this.#watchdog = watchdog;
     this.#labels = labelsOf(this.#run, firstRunDir);
-  }
-
-  static async open(engine: Engine, firstRunDir: string): Promise<ContainerPool> {
-    return new ContainerPool(engine, await CleanupWatchdog.start(), firstRunDir);
   }
 
   /**
@@ -95,6 +116,7 @@ export class ContainerPool {
   /** Call before the run's watchdog is closed. */
   release(): void {
     this.#watchdog.addResource(this.resource);
+    this.#onRelease();
   }
 
   async startAgent(spec: ContainerSpec): Promise<StartedAgent> {

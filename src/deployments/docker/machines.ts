@@ -3,6 +3,7 @@
  * series.
  */
 import type { NodeId } from '../../core/node.ts';
+import { oncePerSeries } from '../../core/run-series.ts';
 import { isServer } from '../../target/kinds.ts';
 import { installationOf, layoutOf, type ServerRole } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
@@ -13,8 +14,8 @@ import { definitionOf } from '../server/definition.ts';
 import { matchingBase } from './base-image.ts';
 import { type ClientRoute, openClientRoute } from './client-route.ts';
 import { NodeContainer } from './container.ts';
-import { ContainerPool } from './container-pool.ts';
-import { connectEngine, type Engine } from './engine.ts';
+import { type ContainerPool, ContainerPools } from './container-pool.ts';
+import { connectEngine, type Engine, imageId } from './engine.ts';
 import { nodeImage, nodeIn } from './image.ts';
 import { installMount } from './install-mount.ts';
 import { labelsOf } from './labels.ts';
@@ -104,11 +105,12 @@ export class DockerMachines implements Machines {
 /** Undefined if the run needs containers of its own. A mount cannot be added to an existing container. */
 async function containerPool(engine: Engine, spec: BackendSpec): Promise<ContainerPool | undefined> {
   if (isServer(spec.target) || spec.installFolder !== undefined) return undefined;
-  return spec.series?.shared(
-    'container pool',
-    () => ContainerPool.open(engine, spec.runDir),
-    (pool) => pool.close(),
+  const pools = await spec.series?.shared(
+    'container pools',
+    async () => new ContainerPools(),
+    (each) => each.close(),
   );
+  return pools?.take(engine, spec.runDir);
 }
 
 /** Each node's image, built if necessary, and the port of its health check. Both depend on its role. */
@@ -129,7 +131,10 @@ async function imagesAndPorts(engine: Engine, spec: BackendSpec, programPort: nu
     if (!built.has(base)) {
       // In the user's own image, only the agent runs on the Node that faultline adds.
       const runtime = base === undefined ? await matchingBase(engine, spec) : undefined;
-      built.set(base, await nodeImage(engine, onPhase, install, runtime));
+      const build = (): Promise<string> => nodeImage(engine, onPhase, install, runtime);
+      // The image's name is a hash of all compiled files, and reading them would stall the runs in flight.
+      const known = await oncePerSeries(spec.series, ['node image', install, runtime], build);
+      built.set(base, (await imageId(engine, known)) === null ? await build() : known);
     }
     nodes.push({ image: built.get(base)!, node: nodeIn(install), port: ports[0] ?? NO_PORT });
   }

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { quietContext } from '../context.ts';
 import { OverlappingSeeds } from './overlapping-seeds.ts';
 
-function playedSoak(isTentative = false) {
+function playedSoak(limit = {}) {
   const runsDir = mkdtempSync(path.join(tmpdir(), 'overlap-'));
   vi.useFakeTimers();
   onTestFinished(() => {
@@ -15,7 +15,7 @@ function playedSoak(isTentative = false) {
   });
   const machine = { isSaturated: false, freeBytes: 100 };
   const deadline = new AbortController();
-  const [started, delivered, seeds] = [[], [], []];
+  const [started, delivered, seeds, sharedMs] = [[], [], [], []];
   const run = ({ spec: { seed } }, { observer, signal }) =>
     new Promise((resolve) => {
       started.push(seed);
@@ -24,16 +24,19 @@ function playedSoak(isTentative = false) {
   const loop = {
     jobs: [0, 1, 2, 3, 4].map((seed) => ({ spec: { seed } })),
     deadline: deadline.signal,
-    onOutcome({ result }, { spec }) {
+    onOutcome(outcome, { spec }) {
       delivered.push(spec.seed);
-      return result?.valid !== true;
+      sharedMs[spec.seed] = outcome.sharedMs;
+      return outcome.result?.valid !== true;
     },
   };
-  const overlap = { seedsMax: 3, isTentative, run, freeBytes: () => machine.freeBytes };
-  const done = new OverlappingSeeds(loop, overlap, quietContext()).run();
+  const overlap = { seedsMax: 3, ...limit, run, freeBytes: () => machine.freeBytes };
+  const context = { ...quietContext(), clock: { nowMs: () => Date.now() } };
+  const done = new OverlappingSeeds(loop, overlap, context).run();
   const wait = () => vi.advanceTimersByTimeAsync(5000);
   async function begin(...numbers) {
     for (const seed of numbers) {
+      await vi.advanceTimersByTimeAsync(0);
       seeds[seed].tracker.begin({ isSaturated: () => machine.isSaturated });
       await wait();
     }
@@ -48,7 +51,7 @@ function playedSoak(isTentative = false) {
     );
     return wait();
   }
-  return { runsDir, machine, deadline, started, delivered, seeds, done, wait, begin, end };
+  return { runsDir, machine, deadline, started, delivered, seeds, sharedMs, done, wait, begin, end };
 }
 
 it('starts the first seed alone and then two at a time, up to the limit and until the deadline', async () => {
@@ -68,7 +71,8 @@ it('starts the first seed alone and then two at a time, up to the limit and unti
 });
 
 it.each([{ isSaturated: true }, { freeBytes: 70 }])('adds no seed on a machine with %j', async (lack) => {
-  const { machine, started, begin, end } = playedSoak();
+  const { machine, started, wait, begin, end } = playedSoak();
+  await wait();
   Object.assign(machine, lack);
   await begin(0);
   expect(started).toEqual([0]);
@@ -76,11 +80,40 @@ it.each([{ isSaturated: true }, { freeBytes: 70 }])('adds no seed on a machine w
   expect(started).toEqual([0, 1]);
 });
 
+it('adds no seed on a machine that is saturated in every third second', async () => {
+  const { machine, started, seeds, wait } = playedSoak();
+  await wait();
+  seeds[0].tracker.begin({ isSaturated: () => machine.isSaturated });
+  for (let second = 1; second <= 12; second++) {
+    machine.isSaturated = second % 3 === 0;
+    await vi.advanceTimersByTimeAsync(1000);
+  }
+  expect(started).toEqual([0]);
+  machine.isSaturated = false;
+  await wait();
+  expect(started).toEqual([0, 1, 2]);
+});
+
+it('a seed that must run alone waits for those in flight, and the next ones wait for it', async () => {
+  const { started, sharedMs, begin, end } = playedSoak({ runsAlone: async ({ seed }) => seed === 2 });
+  const beginMs = Date.now();
+  await begin(0, 1);
+  await end(0, true);
+  expect(started).toEqual([0, 1]);
+  await end(1, true);
+  await begin(2);
+  expect(started).toEqual([0, 1, 2]);
+  const endMs = Date.now();
+  await end(2, true);
+  expect(started).toEqual([0, 1, 2, 3]);
+  expect(sharedMs[0] + sharedMs[1] + sharedMs[2]).toBe(endMs - beginMs);
+});
+
 it.each([
   ['allowed', [0, 1]],
   ['blocked', [0, 1, 2, 3]],
 ])('by default, after an outside connection was %s, starts the seeds %j', async (outcome, expected) => {
-  const { started, begin, end } = playedSoak(true);
+  const { started, begin, end } = playedSoak({ isTentative: true });
   await begin(0);
   expect(started).toEqual([0]);
   await end(0, true, { gaps: [], destinations: [{ outcome }] });

@@ -17,17 +17,26 @@ import type { Progress } from '../../run.ts';
 import { linkLatest, removeRun } from '../../store/run-directory.ts';
 import type { Context, Observer } from '../context.ts';
 import { WAIT } from '../pool/batch.ts';
+import type { SeedSpec } from './seed.ts';
 import type { SeedJob, SeedLoop, SeedOutcome } from './seed-loop.ts';
 
 /** A cluster measures its saturation once in this time. */
 const POLL_MS = 1000;
+/** A load that is fitted to the machine saturates it only now and then, so one look proves no room. */
+const UNSATURATED_POLLS_MIN = 3;
 /** About half of a start is the wait for health checks. */
 const STARTS_MAX = 2;
 /** The free memory must suffice for this many more seeds, because those in flight may still grow. */
 const SPARE_SEEDS = 3;
 
-interface Flight<Job> {
+interface Queued<Job> {
   readonly job: Job;
+  readonly isAlone: boolean;
+}
+
+interface Flight<Job> extends Queued<Job> {
+  /** Its share of the wall time so far, which is divided evenly among the seeds in flight. */
+  sharedMs: number;
   /** The most seeds that have been in flight beside this one. */
   neighborCount: number;
   seed?: number;
@@ -35,10 +44,15 @@ interface Flight<Job> {
   progress?: Progress | undefined;
 }
 
-export interface Overlap<Job> {
+export interface OverlapLimit {
   readonly seedsMax: number;
   /** The user has not asked for the overlap, so a seed must first show that the project is self-contained. */
   readonly isTentative?: boolean;
+  /** Such a seed waits for those in flight, and none starts beside it. Never rejects. */
+  runsAlone?(spec: SeedSpec): Promise<boolean>;
+}
+
+export interface Overlap<Job> extends OverlapLimit {
   /** Never rejects. */
   run(job: Job, context: Context): Promise<SeedOutcome>;
   readonly freeBytes?: () => number;
@@ -51,8 +65,8 @@ export class OverlappingSeeds<Job extends SeedJob> {
   readonly #jobs: Iterator<Job | typeof WAIT>;
   readonly #freeBytes: () => number;
   readonly #flights = new Map<Flight<Job>, Promise<readonly [Flight<Job>, SeedOutcome]>>();
-  /** The seeds that could not start beside others. */
-  readonly #postponed: Job[] = [];
+  /** The seeds that could not start beside others, or must not. */
+  readonly #postponed: Queued<Job>[] = [];
   readonly #cancelled = new AbortController();
   readonly #startNotes = new Set<string>();
   #seedsMax: number;
@@ -60,6 +74,9 @@ export class OverlappingSeeds<Job extends SeedJob> {
   #idleFreeBytes = 0;
   /** The most memory that the seeds in flight have used on average. */
   #seedBytes = 0;
+  /** The latest looks in a row at which seeds were under load, and none of them lacked CPU. */
+  #unsaturatedPolls = 0;
+  #sharedUntilMs = 0;
   #mustProbe: boolean;
   #isStopped = false;
   #latestDir: string | undefined;
@@ -76,11 +93,14 @@ export class OverlappingSeeds<Job extends SeedJob> {
 
   /** Delivers the outcomes as the seeds finish. No cluster outlives the call. */
   async run(): Promise<void> {
+    this.#loop.tracker?.watch?.(() => this.#loaded);
     try {
-      for (this.#startNext(); this.#flights.size > 0; this.#startNext()) {
+      for (await this.#startNext(); this.#flights.size > 0; await this.#startNext()) {
         const finished = await this.#nextFinished();
         this.#measureMemory();
-        if (finished !== undefined) this.#finish(...finished);
+        this.#shareTime();
+        if (finished === undefined) this.#measureCpu();
+        else this.#finish(...finished);
       }
     } finally {
       this.#cancelled.abort();
@@ -104,28 +124,58 @@ export class OverlappingSeeds<Job extends SeedJob> {
     this.#seedBytes = Math.max(this.#seedBytes, usedBytes / this.#flights.size);
   }
 
+  #measureCpu(): void {
+    const loaded = this.#loaded;
+    if (loaded.some((progress) => progress.isSaturated?.())) this.#unsaturatedPolls = 0;
+    else if (loaded.length > 0) this.#unsaturatedPolls++;
+  }
+
+  #shareTime(): void {
+    const nowMs = this.#context.clock.nowMs();
+    for (const flight of this.#flights.keys())
+      flight.sharedMs += (nowMs - this.#sharedUntilMs) / this.#flights.size;
+    this.#sharedUntilMs = nowMs;
+  }
+
+  get #loaded(): Progress[] {
+    return [...this.#flights.keys()].flatMap(({ progress }) => progress ?? []);
+  }
+
   #hasRoom(): boolean {
     const flights = [...this.#flights.keys()];
     if (flights.length === 0) return true;
     if (this.#mustProbe || flights.length >= this.#seedsMax) return false;
-    const loaded = flights.flatMap(({ progress }) => progress ?? []);
+    if (flights.some(({ isAlone }) => isAlone)) return false;
+    const loadedCount = this.#loaded.length;
     // Only a seed under load measures the machine. The first one has also built what the others share.
-    if (loaded.length === 0 || flights.length - loaded.length >= STARTS_MAX) return false;
-    if (loaded.some((progress) => progress.isSaturated?.())) return false;
+    if (loadedCount === 0 || flights.length - loadedCount >= STARTS_MAX) return false;
+    if (this.#unsaturatedPolls < UNSATURATED_POLLS_MIN) return false;
     return this.#freeBytes() > SPARE_SEEDS * this.#seedBytes;
   }
 
-  #startNext(): void {
+  /** Undefined if no seed can start beside those in flight. */
+  async #nextJob(): Promise<Queued<Job> | undefined> {
+    if (this.#postponed.length === 0) {
+      const job: Job | typeof WAIT | undefined = this.#jobs.next().value;
+      assert(job !== WAIT || this.#flights.size > 0, 'no outcome is outstanding');
+      if (job === undefined || job === WAIT) return undefined;
+      this.#postponed.push({ job, isAlone: (await this.#overlap.runsAlone?.(job.spec)) === true });
+    }
+    return this.#postponed[0]!.isAlone && this.#flights.size > 0 ? undefined : this.#postponed.shift();
+  }
+
+  async #startNext(): Promise<void> {
     if (this.#isStopped || this.#context.signal.aborted || this.#loop.deadline?.aborted) return;
     if (!this.#hasRoom() || this.#loop.timer?.hasRoom === false) return;
+    const next = await this.#nextJob();
+    if (next === undefined) return;
+    const { job } = next;
     const neighborCount = this.#flights.size;
-    const job: Job | typeof WAIT | undefined = this.#postponed.shift() ?? this.#jobs.next().value;
-    assert(job !== WAIT || neighborCount > 0, 'no outcome is outstanding');
-    if (job === undefined || job === WAIT) return;
+    this.#shareTime();
     if (neighborCount === 0) this.#idleFreeBytes = this.#freeBytes();
     for (const other of this.#flights.keys())
       other.neighborCount = Math.max(other.neighborCount, neighborCount);
-    const flight: Flight<Job> = { job, neighborCount };
+    const flight: Flight<Job> = { ...next, neighborCount, sharedMs: 0 };
     const signal = AbortSignal.any([this.#context.signal, this.#cancelled.signal]);
     const running = this.#overlap.run(job, { ...this.#context, signal, observer: this.#observer(flight) });
     this.#flights.set(
@@ -164,7 +214,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
 
   #finish(flight: Flight<Job>, outcome: SeedOutcome): void {
     this.#flights.delete(flight);
-    const success = 'error' in outcome ? undefined : outcome;
+    const success = 'error' in outcome ? undefined : { ...outcome, sharedMs: flight.sharedMs };
     if (this.#cancelled.signal.aborted) {
       // A real failure may not happen again, and it may be another bug than the one that has ended the soak.
       if (success?.result.valid === false) this.#loop.onOutcome(success, flight.job);
@@ -179,7 +229,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
       this.#checkEgress(success.run.result.evidence?.egress);
     this.#latestDir = success?.run?.dir ?? this.#latestDir;
     this.#loop.tracker?.add(success?.result ?? null);
-    if (!this.#loop.onOutcome(outcome, flight.job)) return;
+    if (!this.#loop.onOutcome(success ?? outcome, flight.job)) return;
     this.#isStopped = true;
     // After an error, the seeds in flight may still find a failure.
     if (success !== undefined) this.#cancelled.abort();
@@ -199,7 +249,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
 
   #postpone({ job, seed, neighborCount }: Flight<Job>): void {
     this.#seedsMax = Math.min(this.#seedsMax, Math.ceil(neighborCount / 2));
-    this.#postponed.push(job);
+    this.#postponed.unshift({ job, isAlone: false });
     this.#context.observer.note(
       `faultline: seed ${seed} did not start beside other seeds, so it starts again, and the soak ` +
         `continues with ${this.#seedsMax} at a time`,

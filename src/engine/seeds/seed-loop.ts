@@ -22,7 +22,7 @@ import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, storeFailure } from '../recorded-run.ts';
 import { recipeName } from '../search/recipe-name.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
-import { OverlappingSeeds } from './overlapping-seeds.ts';
+import { type OverlapLimit, OverlappingSeeds } from './overlapping-seeds.ts';
 import { type RecordedSeedOptions, runRecorded } from './recorded-seed.ts';
 import {
   type FailureOptions,
@@ -52,6 +52,8 @@ export interface SeedJob extends UnrecordedSeed {
 export interface SeedSuccess {
   readonly result: SeedResult;
   readonly wallMs: number;
+  /** Set for overlapping seeds: the part of `wallMs` that is left after sharing it with the other seeds. */
+  readonly sharedMs?: number;
   /** Set if the run was stored. */
   readonly run?: RecordedRun;
   /** The loop's `timer` has stopped the seed, and its result does not count. */
@@ -81,12 +83,7 @@ export type Execution =
   /** One at a time in this process, each with a run directory. See `inSeries` for `isSeries`. */
   | { readonly kind: 'recorded'; readonly recording: Recording; readonly isSeries?: boolean }
   /** Real seeds side by side in this process, each with a run directory. Outcomes come in any order. */
-  | {
-      readonly kind: 'overlapping';
-      readonly recording: Recording;
-      readonly seedsMax: number;
-      readonly isTentative: boolean;
-    }
+  | ({ readonly kind: 'overlapping'; readonly recording: Recording } & OverlapLimit)
   /** One at a time in this process. */
   | { readonly kind: 'inline' }
   /**
@@ -166,7 +163,7 @@ async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: C
 
 function runOverlapping<Job extends SeedJob>(
   loop: SeedLoop<Job>,
-  { recording, seedsMax, isTentative }: Extract<Execution, { kind: 'overlapping' }>,
+  { recording, ...limit }: Extract<Execution, { kind: 'overlapping' }>,
   context: Context,
 ): Promise<void> {
   const { clock, catalog } = context;
@@ -178,7 +175,7 @@ function runOverlapping<Job extends SeedJob>(
     );
   };
   const runAll = (shared: Context): Promise<void> =>
-    new OverlappingSeeds(loop, { seedsMax, isTentative, run }, shared).run();
+    new OverlappingSeeds(loop, { ...limit, run }, shared).run();
   return inSeries(context, runAll, new RunSeries(true));
 }
 

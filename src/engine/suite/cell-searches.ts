@@ -74,13 +74,17 @@ export class CellSearches {
 
   /**
    * Leaves out the sampled faults that the seed's error shows to be impossible on these machines. Returns
-   * whether the unit has another seed now.
+   * whether the unit has another seed now. `failed` is the seed that had the error.
    */
-  replace({ cell, place, work, spec }: Unit, error: unknown): boolean {
+  replace({ cell, place, work, spec }: Unit, error: unknown, failed?: SeedSpec): boolean {
     const own = this.#searches.get(cell);
     if (!own?.search || spec !== undefined || place < own.opening.length) return false;
     if (!('input' in work && areFaultsDrawn(work.input))) return false;
-    if (!own.search.leaveOut(lackingCapabilities(error))) return false;
+    const lacking = lackingCapabilities(error);
+    // An overlapping seed may have been chosen before another showed the same lack.
+    const choice = failed !== undefined && 'input' in failed ? failed.open : undefined;
+    const isOutdated = typeof choice === 'object' && lacking.some((each) => !choice.lacking?.includes(each));
+    if (!own.search.leaveOut(lacking)) return isOutdated;
     own.specs?.splice(place);
     return true;
   }

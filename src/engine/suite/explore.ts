@@ -1,10 +1,11 @@
 /**
- * Runs the seeds of a suite within its budget: simulated ones in worker processes, and real ones one at a
- * time, never both at once. Each result is on disk before the next one counts, and no seed that has a final
- * result is ever retried.
+ * Runs the seeds of a suite within its budget: simulated ones in worker processes, and real ones in this
+ * process, never both at once. Each result is on disk before the next one counts, and no seed that has a
+ * final result is ever retried.
  */
 import { messageOf } from '../../core/errors.ts';
 import type { Context, SeedTracker } from '../context.ts';
+import type { OverlapLimit } from '../seeds/overlapping-seeds.ts';
 import { type Execution, runSeeds, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
 import { TimeBudget } from '../time-budget.ts';
 import { resultsIn } from './cell-outcome.ts';
@@ -33,6 +34,8 @@ export interface Exploration {
   readonly cells: readonly Cell[];
   readonly store: SuiteStore;
   readonly jobs: number;
+  /** For the real seeds. */
+  readonly overlap: OverlapLimit;
   readonly failFast: boolean;
   readonly known: KnownFailures;
   /** Null: until all seeds are done. */
@@ -49,15 +52,19 @@ interface Group {
 
 /** Resolves to false if an interrupt has cut the seeds short. Throws if a result cannot be stored. */
 export async function explore(request: Exploration, context: Context): Promise<boolean> {
-  const { cells, store, jobs, budgetS } = request;
+  const { cells, store, jobs, overlap, budgetS } = request;
   const simulatedCells = await simulatedAmong(cells, context);
   const simulated: Group = {
     cells: simulatedCells,
     execution: { kind: 'parallel', workers: jobs, ordered: false },
   };
+  const recording = { runsDir: store.runsDir, report: true };
   const real: Group = {
     cells: cells.filter((cell) => !simulatedCells.includes(cell)),
-    execution: { kind: 'recorded', recording: { runsDir: store.runsDir, report: true }, isSeries: true },
+    execution:
+      overlap.seedsMax > 1
+        ? { kind: 'overlapping', recording, ...overlap }
+        : { kind: 'recorded', recording, isSeries: true },
   };
   const isOver = hasEnded(store.dir);
   const simulatedMs = usedMs(simulated, store) / jobs;
@@ -104,7 +111,7 @@ class Explorer {
   readonly #failed = new Set<string>();
   readonly #invalidCounts = new Map<string, number>();
   /** The real units that run again at once, with other faults. */
-  readonly #replaced = new Set<Unit>();
+  readonly #replaced: Unit[] = [];
   readonly #sites: CodeSites;
   #hasUnknownFailure = false;
 
@@ -145,21 +152,20 @@ class Explorer {
 
   /** Lazy, so that each seed is chosen in the light of all results so far. */
   *#jobsOf(units: Iterable<Unit>): Generator<UnitJob> {
-    for (const unit of units) {
-      do yield { unit, spec: this.#searches.specOf(unit), coverage: this.#searches.learns(unit) };
-      while (this.#replaced.delete(unit));
-    }
+    for (const first of units)
+      for (let unit: Unit | undefined = first; unit !== undefined; unit = this.#replaced.shift())
+        yield { unit, spec: this.#searches.specOf(unit), coverage: this.#searches.learns(unit) };
   }
 
-  async #runUnits({ execution }: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
+  async #runUnits(group: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
     const { store, failFast, onFailure } = this.#request;
     const { signal, observer } = this.#context;
     const mustStop = () => signal.aborted || (failFast && this.#hasUnknownFailure);
     if (mustStop()) return;
     const onOutcome = (outcome: SeedOutcome, { unit, spec }: UnitJob) => {
-      if ('error' in outcome && this.#searches.replace(unit, outcome.error)) {
+      if ('error' in outcome && this.#searches.replace(unit, outcome.error, spec)) {
         observer.note(`faultline: ${unit.cell} continues without some faults: ${messageOf(outcome.error)}`);
-        this.#replaced.add(unit);
+        this.#replaced.push(unit);
         return mustStop();
       }
       const line = lineOf(unit, spec, outcome);
@@ -173,8 +179,10 @@ class Explorer {
       if (isInvalid(line) && this.#hasUnknownFailure) onFailure();
       return mustStop();
     };
-    const jobs = this.#jobsOf(units);
+    const [jobs, { execution }] = [this.#jobsOf(units), group];
     await runSeeds({ jobs, execution, deadline, tracker: this.#tracker, onOutcome }, this.#context);
+    // An overlapping seed may be rejected after the last unit has started.
+    if (this.#replaced.length > 0) await this.#runUnits(group, this.#replaced.splice(0), deadline);
   }
 
   #learn(line: UnitLine): void {
@@ -204,7 +212,8 @@ export async function simulatedAmong(cells: readonly Cell[], { catalog }: Contex
 /** A resumed suite has used part of its budget. */
 function usedMs({ cells }: Group, { lines }: SuiteStore): number {
   const ids = new Set(cells.map(({ id }) => id));
-  return lines.reduce((sum, line) => sum + (ids.has(line.cell) && !isError(line) ? line.wallMs : 0), 0);
+  const own = lines.filter((line) => ids.has(line.cell));
+  return own.reduce((sum, line) => sum + (isError(line) ? 0 : (line.sharedMs ?? line.wallMs)), 0);
 }
 
 function remainingSeeds({ cells, store }: Exploration): number | null {

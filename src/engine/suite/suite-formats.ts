@@ -173,6 +173,7 @@ const resultLine = v.pipe(
     probes: v.optional(v.object({ ok: count, fail: count, info: count })),
     durationMs: number,
     wallMs: number,
+    sharedMs: v.optional(number),
     figures: metrics,
     run: v.optional(fileName),
     variants: v.optional(string),

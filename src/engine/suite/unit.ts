@@ -54,6 +54,8 @@ export function identityOf({ checker, type, crash, assertion }: Failure): Failur
 export type UnitResult = Omit<SeedResult, 'anomalies'> & {
   readonly anomalies: readonly Failure[];
   readonly wallMs: number;
+  /** See `SeedSuccess.sharedMs`. */
+  readonly sharedMs?: number;
   /** Name of its run directory, if it was stored as it ran. */
   readonly run?: string;
   readonly checkers?: readonly string[];
@@ -109,7 +111,7 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
       reproduce: outcome.reproduce,
       ...originOf(spec),
     };
-  const { wallMs, run } = outcome;
+  const { wallMs, sharedMs, run } = outcome;
   const { coverage, ...result } = outcome.result;
   const firsts = result.anomalies.filter(
     (each, i, all) =>
@@ -122,6 +124,7 @@ export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutco
     reasons: result.reasons.slice(0, REASONS_MAX),
     anomalies: firsts.map(identityOf),
     wallMs: Math.round(wallMs),
+    ...(sharedMs !== undefined && { sharedMs: Math.round(sharedMs) }),
     ...(coverage && storedCoverage(coverage)),
     ...(run && { run: path.basename(run.dir) }),
   };
