@@ -26,6 +26,7 @@ import { storedText } from '../store/stored-json.ts';
 import { readRun } from '../store/stored-run.ts';
 import type { RecordedRun, SeedResult } from '../views/seed.ts';
 import type { Context, Position, RunTracker } from './context.ts';
+import { runFaultTime } from './coverage/fault-time.ts';
 import { replayOf } from './determinism-check.ts';
 import { learningReports } from './learning.ts';
 import { renderReport } from './report.ts';
@@ -133,6 +134,7 @@ async function record(
   const startMs = performance.now();
   let excused: SlowRecovery | undefined;
   let cluster: Cluster | undefined;
+  let loadBeginMs: number | undefined;
   const outcome = await run({
     ...request,
     ...(given.planUse && { planUse: given.planUse }),
@@ -161,6 +163,7 @@ async function record(
       writer.file(FILES.resources, await resourcesYaml(complete.resources!));
     },
     onBegin(progress) {
+      loadBeginMs = context.clock.nowMs() - progress.nowNs() / 1e6;
       tracker.begin(progress);
       given.onBegin?.(progress);
     },
@@ -212,6 +215,7 @@ async function record(
     ...(isFinal && { isFinal }),
     ...(hasFailed && given.endsAtFailure && { failed: outcome }),
     ...(conclusion && { conclusion }),
+    ...(loadBeginMs !== undefined && !outcome.trace && { faultTime: runFaultTime(outcome, loadBeginMs) }),
   };
   if (!report || !isStored) return { ...recorded, report: null };
   tracker.phase('rendering the report');

@@ -4,6 +4,8 @@ import { isFaultOfKind } from '../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { isShrunk } from '../core/scenario.ts';
+import { roundScenarios } from '../core/scenario-rounds.ts';
+import { delayTotals } from '../core/verdict/fault-delay.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/warnings/of-results.ts';
 import { type Warning, warning } from '../core/warnings/warning.ts';
@@ -12,6 +14,8 @@ import { downtimeWarnings, egressWarnings, recoveryWarnings } from '../views/run
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
 import { scheduleWarnings } from './schedule-warnings.ts';
 import { undecodedLinkWarnings } from './undecoded-links.ts';
+
+const WITHHELD_RATIO_MAX = 1 / 3;
 
 type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 
@@ -35,8 +39,20 @@ function commonWarnings(valid: Verdict, run: WarnedRun, warnsOfSchedule: boolean
     ...undecodedLinkWarnings(valid, run),
     ...[...new Set([...notes, ...recordNotes])].map((subject) => warning('resource-note', { subject })),
     ...checkerWarnings(valid, run.results),
+    ...withheldFaultWarnings(valid, run),
     ...(warnsOfSchedule && run.history.length > 0 ? scheduleWarnings(valid, run) : []),
   ];
+}
+
+/** The brief pace withholds faults by design. A shorter time is only a line of the run's summary. */
+function withheldFaultWarnings(valid: Verdict, { scenario, evidence }: WarnedRun): Warning[] {
+  const { withheldMs } = delayTotals(evidence?.faultDelays);
+  const { timeLimitS } = scenario;
+  const isBrief = roundScenarios(scenario).some(({ pace }) => pace === 'brief');
+  const isLong = withheldMs > WITHHELD_RATIO_MAX * 1000 * timeLimitS;
+  return valid !== false && isLong && !isBrief
+    ? [warning('faults-withheld', { withheldMs, timeLimitS })]
+    : [];
 }
 
 /** The warnings of a run that stands alone, so that no other seed makes up for what it has left untested. */

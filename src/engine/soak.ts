@@ -17,6 +17,7 @@ import { reproduceCommand } from '../run/reproduce.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { effectiveFaultCount } from '../views/coverage.ts';
+import type { RunFaultTime } from '../views/fault-time.ts';
 import {
   type RecordedRun,
   type SeedResult,
@@ -28,6 +29,7 @@ import type { RunningSeed } from '../views/seed-status.ts';
 import { summarizeSeeds } from '../views/seeds-summary.ts';
 import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
+import { soakFaultTime } from './coverage/fault-time.ts';
 import { localBurstCommand, servedWithThreads } from './local-burst.ts';
 import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
@@ -100,6 +102,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const runs = new Map<number, RecordedRun>();
   const dropped: RecordedRun['result'][] = [];
   const errors: SeedError[] = [];
+  const faultTimes: RunFaultTime[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
   const opening = open === 'sampled' ? await failoverSeeds(input, firstSeed, seeds, catalog) : [];
@@ -160,6 +163,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
           observer.note(`faultline: the soak continues without some faults: ${messageOf(outcome.error)}`);
           return false;
         }
+        if ('run' in outcome && outcome.run?.faultTime) faultTimes.push(outcome.run.faultTime);
         if ('isDropped' in outcome) {
           if (outcome.run !== undefined) dropped.push(outcome.run.result);
           observer.note(
@@ -209,6 +213,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     ...(open === 'sampled' && { campaign: results, drawsFaults }),
   });
   const totals = totalsOf(results);
+  const faultTime = soakFaultTime(faultTimes, context.clock.nowMs());
   const counted = [...runs.values()].map(({ result }) => result);
   const localBurst = verdict.valid === true && (await localBurstCommand(input, threaded, catalog));
   return {
@@ -223,6 +228,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
       .map((each) => ({ ...each, reproduce: each.scenario && reproduceCommand(each.scenario) })),
     totals,
     coverage: coverage.summary,
+    ...(faultTime && { faultTime }),
     ...(searched && { search: searched }),
     summary: summarizeSeeds({
       valid: verdict.valid,

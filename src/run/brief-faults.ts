@@ -8,7 +8,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Generator, GeneratorLike } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Random } from '../core/random.ts';
-import type { Activity } from './adaptive/activity.ts';
+import { type Activity, OUTAGE_NS_MIN } from './adaptive/activity.ts';
 import { isCrashPoint } from './adaptive/kinds.ts';
 import { DELAY_NS, drawWait, dueNs } from './adaptive/wait.ts';
 import { firstFault, type OptionsOf } from './scheduled-faults.ts';
@@ -19,6 +19,8 @@ export interface BriefFaultsOptions {
   readonly nemeses: readonly Nemesis[];
   readonly optionsOf: OptionsOf;
   readonly intervalNs: number;
+  /** Called while the next fault waits, with whether that is because of an outage. */
+  onWait?(isWithheld: boolean, nowNs: number): void;
 }
 
 const UPTIME_PER_DOWNTIME = 2;
@@ -57,8 +59,11 @@ function cycle(
   const nemesis = nemeses[turn % nemeses.length]!;
   const wait = drawWait([], intervalNs, random);
   const durationNs = (isCrashPoint(nemesis) ? CRASH_POINT_DURATION : random.pick(DURATIONS)) * intervalNs;
-  const injectNs = (): number => {
+  const injectNs = ({ timeNs }: Context): number => {
     const [servedNs] = activity.refresh().progressNs;
+    const outageNs = (servedNs ?? timeNs) - downSinceNs;
+    const isResting = timeNs < (servedNs ?? timeNs) + UPTIME_PER_DOWNTIME * outageNs;
+    options.onWait?.(outageNs > OUTAGE_NS_MIN && isResting, timeNs);
     if (servedNs === undefined) return Infinity;
     const restNs = Math.max(wait.undisturbedNs, UPTIME_PER_DOWNTIME * (servedNs - downSinceNs));
     // `dueNs` aims at an update in flight, or at the moment after its acknowledgement.

@@ -1,16 +1,15 @@
 /** What the nemeses of a run, or of one of its rounds, are run with. */
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { TriggerSource } from '../core/faults/trigger.ts';
-import type { History } from '../core/history/history.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { settingsInForce } from '../core/setting.ts';
-import { TEST_COMMANDS } from '../core/test-command.ts';
 import { isServer } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
-import { Activity } from './adaptive/activity.ts';
+import type { Activity } from './adaptive/activity.ts';
 import type { Parts } from './assemble.ts';
 import { declaredOperations } from './declared-operations.ts';
+import type { FaultPacing } from './fault-pacing.ts';
 import { optionsFor, parametersOf } from './resolve/fault-parameters.ts';
 import { selectorsAmong } from './resolve/node-targets.ts';
 import type { OptionsOf } from './scheduled-faults.ts';
@@ -23,11 +22,11 @@ export interface Injection {
   readonly activity: Activity | undefined;
   readonly isRealTime: boolean;
   /** Set if the nemeses must not keep the system down. */
-  readonly service: Activity | undefined;
+  readonly pacing: FaultPacing | undefined;
 }
 
 interface Observed {
-  readonly history: History;
+  readonly pacing?: FaultPacing | undefined;
   readonly triggers?: TriggerSource | undefined;
   readonly activity?: Activity | undefined;
 }
@@ -36,7 +35,7 @@ interface Observed {
 export function injections(
   whole: Scenario,
   parts: Parts,
-  { history, triggers, activity }: Observed,
+  { pacing, triggers, activity }: Observed,
 ): (scenario: Scenario, nemeses: readonly Nemesis[]) => Injection {
   const { layout, capabilities } = parts;
   const target = parts.target.plugin;
@@ -46,11 +45,6 @@ export function injections(
   const declared = declaredOperations(target, layout);
   const faultyNodes = new Map(parts.nemeses.map((nemesis) => [nemesis, new Set<NodeId>()]));
   const isRealTime = parts.deployment.deterministic !== true;
-  // A test command may run for long, which is no outage.
-  const service =
-    isRealTime && parts.workload.name !== TEST_COMMANDS
-      ? (activity ?? new Activity(history, whole.clientNodes ?? parts.nodes, whole.concurrency))
-      : undefined;
   return (scenario, nemeses) => {
     const optionsOf: OptionsOf = (nemesis, given) => ({
       intervalMs: scenario.nemesisIntervalS * 1000,
@@ -73,8 +67,7 @@ export function injections(
       triggers: scenario.triggers === undefined ? undefined : triggers,
       activity: paced,
       isRealTime,
-      // A pace limits outages by itself.
-      service: paced === undefined ? service : undefined,
+      pacing,
     };
   };
 }

@@ -8,10 +8,11 @@ import { declaredAccesses } from '../core/history/access.ts';
 import { History, type NewOp } from '../core/history/history.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import { OutageLog } from '../core/outage.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { Activity } from './adaptive/activity.ts';
 import type { Parts } from './assemble.ts';
+import { FaultPacing } from './fault-pacing.ts';
 
 /** Records a run as it happens. */
 export interface Recorder {
@@ -24,6 +25,7 @@ export interface Recorder {
 }
 
 export interface JournalSetup {
+  readonly scenario: Scenario;
   readonly parts: Parts;
   readonly mask: EnvironmentMask;
   readonly recorder: Recorder | undefined;
@@ -39,6 +41,8 @@ export class Journal {
   readonly loggedLeaders = new LeadershipLog();
   /** Set if the load and the faults adapt to the system. It also needs the lines that the start logs. */
   readonly activity: Activity | undefined;
+  /** Set for a real run. A test command may run for long, which is no outage, so its run has none. */
+  readonly pacing: FaultPacing | undefined;
   logLineCount = 0;
   /** The number of simulated events until the first operation succeeded. */
   bootEvents: number | undefined;
@@ -53,6 +57,18 @@ export class Journal {
     this.history.accesses = declaredAccesses(workload.operations);
     this.history.notation = workload.notation;
     this.activity = paced && new Activity(this.history, paced.clientNodes ?? nodes, paced.concurrency);
+    const isPaced = !setup.parts.deployment.deterministic && workload.name !== TEST_COMMANDS;
+    this.pacing = isPaced ? this.#faultPacing(setup) : undefined;
+  }
+
+  #faultPacing({ scenario, parts }: JournalSetup): FaultPacing {
+    const { clientNodes = parts.nodes, concurrency, recoveryS } = withFirstRecovery(scenario);
+    return new FaultPacing({
+      service: this.activity ?? new Activity(this.history, clientNodes, concurrency),
+      recoveryNs: recoveryS * 1e9,
+      layout: parts.layout,
+      faults: () => this.faults(),
+    });
   }
 
   faults(): FaultRecord[] {

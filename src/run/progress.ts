@@ -1,6 +1,7 @@
 /** The live view of a run that the progress line and the seed timers read. */
 import type { Cluster } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
+import type { FaultDelay } from '../core/verdict/fault-delay.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Journal } from './journal.ts';
 
@@ -20,6 +21,8 @@ export interface Progress {
   roundCount?(): number;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
+  /** Set while the faults that are due wait for the system. */
+  faultDelay?(): FaultDelay | undefined;
 }
 
 /** The load keeps `counts` and `extendedFor` up to date. */
@@ -43,5 +46,6 @@ export function liveProgress(
     },
     counts: () => counts,
     activeFaults: () => journal.faults().filter((fault) => fault.untilMs === null),
+    faultDelay: () => journal.pacing?.delayAt(cluster.time.nowNs()),
   };
 }

@@ -27,6 +27,7 @@ import type { Parts } from './assemble.ts';
 import { responseDueNs } from './awaited-response.ts';
 import { briefFaults } from './brief-faults.ts';
 import { repeatedFaults } from './elastic-plan.ts';
+import type { FaultPacing } from './fault-pacing.ts';
 import { heldFault } from './held-fault.ts';
 import { type Injection, injections } from './injection.ts';
 import { type LivePace, pacedLoad } from './load-pace.ts';
@@ -49,6 +50,7 @@ export interface LiveRun extends LivePace {
   /** The workload's final reads may depend on it. */
   readonly history: History;
   readonly triggers?: TriggerSource | undefined;
+  readonly pacing?: FaultPacing | undefined;
   /** Receives the name of each nemesis for which the run is extended. */
   readonly extendedFor?: Set<string>;
   /** Called once no operation is in flight before the final reads, possibly several times. */
@@ -193,7 +195,7 @@ function triggerableOf(nemeses: readonly Nemesis[], optionsOf: Injection['option
 function faultsOfRound(
   { beginNs, endNs, nemeses }: Round,
   intervalMs: number,
-  { triggers, activity, optionsOf, isRealTime, service }: Injection,
+  { triggers, activity, optionsOf, isRealTime, pacing }: Injection,
 ): GeneratorLike {
   const intervalNs = Math.min(intervalMs * 1e6, (endNs - beginNs) / 4);
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
@@ -211,19 +213,7 @@ function faultsOfRound(
       const options = { ...optionsOf(each), ...slowed };
       return between({ beginNs: firstNs, endNs }, each.generator(options));
     });
-  const faults =
-    service === undefined || !needsOutageLimit(regular)
-      ? faultsFrom(beginNs)
-      : [
-          withOutageLimit({
-            round: { beginNs, endNs },
-            intervalNs,
-            service,
-            faultsFrom: (fromNs) => any(...faultsFrom(Math.round(fromNs))),
-            healing: () => healing({ nemeses, optionsOf }),
-          }),
-        ];
-  const aimed =
+  const aimed = (): GeneratorLike =>
     activity !== undefined
       ? adaptiveFaults({
           activity,
@@ -236,13 +226,26 @@ function faultsOfRound(
       : triggers === undefined
         ? null
         : triggeredFaults(triggers, triggerable, intervalMs);
-  return concat(between({ beginNs, endNs }, any(...faults, aimed)), healing({ nemeses, optionsOf }));
+  const allFrom = (fromNs: number): GeneratorLike => any(...faultsFrom(fromNs), aimed());
+  const faults =
+    pacing === undefined || !needsOutageLimit(nemeses)
+      ? allFrom(beginNs)
+      : withOutageLimit({
+          round: { beginNs, endNs },
+          intervalNs,
+          pacing,
+          nemeses,
+          isAdaptive: activity !== undefined,
+          faultsFrom: (fromNs) => allFrom(Math.round(fromNs)),
+          healing: (some) => healing({ nemeses: some, optionsOf }),
+        });
+  return concat(between({ beginNs, endNs }, faults), healing({ nemeses, optionsOf }));
 }
 
 function briefFaultsOfRound(
   { beginNs, endNs, nemeses }: Round,
   intervalMs: number,
-  { triggers, activity, optionsOf }: Injection,
+  { triggers, activity, optionsOf, pacing }: Injection,
 ): GeneratorLike {
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
   const triggerable = triggerableOf(nemeses, optionsOf);
@@ -252,6 +255,7 @@ function briefFaultsOfRound(
     nemeses: regular,
     optionsOf,
     intervalNs: intervalMs * 1e6,
+    onWait: (isWithheld, nowNs) => pacing?.setDelay(isWithheld ? 'withheld' : undefined, nowNs, endNs),
   });
   // Right after a heal, a trigger would meet only the retries of the previous outage.
   const isReady = (): boolean => !areReplaced || activity!.refresh().progressNs.length > 0;

@@ -327,6 +327,9 @@ const evidence = v.object({
   egress: v.optional(EGRESS_EVIDENCE),
   undecodedLinks: v.optional(v.array(v.object({ from: string, to: string, port: number }))),
   fittedRate: v.optional(number),
+  faultDelays: v.optional(
+    v.array(v.object({ kind: v.picklist(['withheld', 'prolonged']), fromNs: number, untilNs: number })),
+  ),
   heldUp: v.optional(v.string()),
   starved: v.optional(v.array(v.object({ fromNs: number, untilNs: number }))),
 });

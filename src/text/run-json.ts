@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
+import { delayTotals } from '../core/verdict/fault-delay.ts';
 import { warningFields, warningsIn } from '../core/warnings/warning.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 import type { SeedsSummary } from '../views/seeds-summary.ts';
@@ -24,6 +25,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     counts,
     faults,
     ...(result.failovers && { failovers: result.failovers }),
+    ...(result.evidence?.faultDelays && { faultDelays: delayTotals(result.evidence.faultDelays) }),
     anomalies: anomaliesOf(results),
     checkers: results.map(({ checker, valid, summary, stats }) => ({ checker, valid, summary, stats })),
     durationMs: result.durationMs,

@@ -9,6 +9,7 @@ import { type FailoverNotes, failoverText } from '../core/failover/summary.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { exitConsequences, type FinalExit, mayBeWaiting } from '../core/verdict/exit-consequences.ts';
+import { type DelayTotals, delayText, delayTotals } from '../core/verdict/fault-delay.ts';
 import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
 import { inReadingOrder, invalidInReadingOrder } from '../core/verdict/leading-anomaly.ts';
 import { isFinding } from '../core/verdict/reason.ts';
@@ -63,6 +64,7 @@ export function findingLines(result: RunResult, paint: Painter, isVerbose = true
       ...warningLines(result, paint),
       ...reasonLines(result, paint),
       ...faultLines(result),
+      ...delayLines(delayTotals(result.evidence?.faultDelays)),
     ];
   return [
     headline(result, paint),
@@ -235,6 +237,11 @@ export function reasonLines(
     result.causes?.filter((cause) => !isFinding(cause)).map(({ message }) => message) ??
     (result.results.length === 0 ? result.reasons : []);
   return reasons.map((reason) => `  ${mark('unknown', paint)} ${reason}`);
+}
+
+export function delayLines(totals: DelayTotals): string[] {
+  const text = delayText(totals);
+  return text === undefined ? [] : [labelled('pace', text)];
 }
 
 function fittedLoadLines({ evidence, scenario }: RunResult): string[] {

@@ -23,7 +23,7 @@ import { assertionLines } from './assertions.ts';
 import { coverageJson, coverageLines, untriedLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
-import { failoverLines, findingLines } from './run.ts';
+import { delayLines, failoverLines, findingLines } from './run.ts';
 import { type JsonObject, runJson, summaryJson } from './run-json.ts';
 import { unfinishedSeedLines } from './running-seed.ts';
 import { faultAdviceLines, searchLines, untriedRecipeLines, untriedText } from './search.ts';
@@ -94,6 +94,7 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
       `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}`,
     ),
     labelled('faults', faults === 0 ? '0' : `${grouped(faults)} injected, ${effective} effective`),
+    ...faultTimeLines(soak, isVerbose),
     ...(coverage.damagedFiles ? [labelled('corrupted', damagedFilesText(coverage.damagedFiles))] : []),
     ...failoverLines(summary),
     ...(summary.keptBounds ? [labelled('bounds', keptBoundsText(summary.keptBounds))] : []),
@@ -109,6 +110,15 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
       ? []
       : [labelled('coverage', 'add --verbose to see which faults, recipes and functions ran')]),
   ];
+}
+
+function faultTimeLines({ faultTime }: SoakResult, isVerbose: boolean): string[] {
+  if (faultTime === undefined) return [];
+  const { underFaultsRatio, servedRatio } = faultTime;
+  if (!isVerbose || servedRatio === null) return delayLines(faultTime);
+  const [under, served] = [underFaultsRatio, servedRatio].map((ratio) => `${Math.round(100 * ratio)} %`);
+  const text = `${under} of the time after the first boot; the system served for ${served} of that`;
+  return [labelled('under faults', text), ...delayLines(faultTime)];
 }
 
 function threadLines({ localBurst }: SoakResult): string[] {
@@ -201,6 +211,7 @@ export function soakJson(soak: SoakResult): JsonObject {
     totals: { ...sums, wallMs },
     assertions: assertionsOf(results),
     coverage: coverageJson(coverage),
+    ...(soak.faultTime && { faultTime: soak.faultTime }),
     recipes: soak.search?.recipes ?? [],
     ...(soak.search?.omitted && { omittedRecipes: soak.search.omitted }),
     seeds: results.map(seedJson),

@@ -13,6 +13,7 @@ import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, ExcuseCode, Verdict } from '../core/verdict/verdict.ts';
 import type { Warned } from '../core/warnings/warning.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
+import type { RunFaultTime, SoakFaultTime } from './fault-time.ts';
 import type { Metrics } from './metrics.ts';
 import type { SearchSummary } from './search.ts';
 import type { UnfinishedSeed } from './seed-status.ts';
@@ -133,6 +134,8 @@ export interface RecordedRun {
   readonly report: string | null;
   /** Set if the recorded calls of a real run show the cause of its failure. */
   readonly conclusion?: readonly string[];
+  /** Set for a real run whose load has begun. */
+  readonly faultTime?: RunFaultTime;
 }
 
 /** The verdict of a set of seeds. */
@@ -204,6 +207,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly summary: SeedsSummary;
   readonly totals: SeedTotals;
   readonly coverage: SoakCoverage;
+  /** Set for a real soak. */
+  readonly faultTime?: SoakFaultTime;
   /** Set for a guided soak. */
   readonly search?: SearchSummary;
   /** After a valid simulated soak of a program with threads: the command for a burst on `local`. */

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { provenanceFacts } from '../../reports/html/views/facts.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { soakInput } from '../../src/cli/options/bug-hints.ts';
 import { Options } from '../../src/cli/options/option.ts';
@@ -21,7 +22,10 @@ import { assemble } from '../../src/run/assemble.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
 import { readRun } from '../../src/store/stored-run.ts';
+import { Painter } from '../../src/text/painter.ts';
+import { runJson } from '../../src/text/run-json.ts';
 import { searchLines } from '../../src/text/search.ts';
+import { soakJson, soakLines } from '../../src/text/soak.ts';
 
 /** Each deployment keeps its capabilities. `alter` may change each cluster. */
 function posingCatalog(alter = (_cluster) => {}) {
@@ -382,4 +386,46 @@ it('several nemeses leave a real system that is down alone, until it has served 
   expect(real.filter(isInRest)).toEqual([]);
   expect(real.at(-1)[0]).toBeGreaterThan(18);
   expect((await faultsS('sim')).some(isInRest)).toBe(true);
+});
+
+it.each([undefined, 'adaptive'])(
+  'at the pace %s, a system with a slow failover serves under faults',
+  async (pace) => {
+    // Each change of the network takes the system down for five intervals.
+    const slowFailover = (cluster) => {
+      let changedS = -Infinity;
+      cluster.observe = ({ process, timeNs }) => {
+        if (process === 'nemesis') changedS = timeNs / 1e9;
+      };
+      intercepted((_, atS) => atS < changedS + 5 && { type: 'fail', error: 'unavailable' })(cluster);
+    };
+    const input = {
+      nodes: 3,
+      nemeses: ['partition'],
+      nemesisIntervalS: 1,
+      timeLimitS: 60,
+      recoveryS: 15,
+      pace,
+    };
+    const { coverage, faultTime } = await oneSeed(input, slowFailover);
+    expect(coverage.underFaultsMs - coverage.downMs).toBeGreaterThan(5000);
+    expect(faultTime.prolongedMs).toBeGreaterThan(5000);
+  },
+);
+
+it('every summary says for how long faults were withheld', async () => {
+  const input = { nemesisIntervalS: 0.5, timeLimitS: 20, recoveryS: 10 };
+  const soaked = await oneSeed(input, downBetween(3, 10));
+  const stored = soaked.runs.get(0);
+  const { withheldMs } = soaked.faultTime;
+  expect(soaked.reasons).toEqual([]);
+  expect(withheldMs).toBeGreaterThan(10_000);
+  expect(soaked.summary.warningDetails.map(({ code }) => code)).toContain('faults-withheld');
+  expect([soakJson(soaked).faultTime, runJson(stored).faultDelays]).toMatchObject([
+    { withheldMs },
+    { withheldMs },
+  ]);
+  const text = `faults were withheld for ${(withheldMs / 1000).toFixed(1)} s`;
+  expect(soakLines(soaked, new Painter(false), false).join('\n')).toContain(text);
+  expect(JSON.stringify(provenanceFacts(stored.result))).toContain(text);
 });

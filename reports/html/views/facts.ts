@@ -1,5 +1,12 @@
 /** The scenario with every option resolved, and where the run comes from. */
-import { distinctSettings, type HistorySource, type RunResult, type Scenario } from '../../../src/index.ts';
+import {
+  delayText,
+  delayTotals,
+  distinctSettings,
+  type HistorySource,
+  type RunResult,
+  type Scenario,
+} from '../../../src/index.ts';
 import { durationText } from '../format.ts';
 
 export interface Fact {
@@ -63,9 +70,11 @@ export function sourceFacts({ file, notes }: HistorySource): Fact[] {
 
 export function provenanceFacts(result: RunResult): Fact[] {
   const { provenance } = result;
+  const pace = delayText(delayTotals(result.evidence?.faultDelays));
   return factsOf({
     'began at': provenance.startedAt,
     'wall time': durationText(result.wallMs),
+    ...(pace !== undefined && { pace }),
     'trace hash': result.traceHash ?? 'none: the deployment is not deterministic',
     faultline: provenance.faultline,
     'Node.js': provenance.node,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { RunProgress } from './run-progress.ts';
+import { faultsText, RunProgress } from './run-progress.ts';
 
 it.each([
   [29.5, /finishing/],
@@ -31,4 +31,16 @@ it.each([
   progress.begin({ nowNs: () => 0, counts: () => ({ ok: 0, fail: 0, info: 0 }), activeFaults: () => [] });
   progress.end();
   expect(lines[1]).toContain(text);
+});
+
+it.each([
+  ['withheld', [], 'faults withheld for 3.5 s'],
+  ['prolonged', [{ f: 'start-partition', nodes: ['n1'] }], 'partition n1, prolonged by 3.5 s'],
+])('the line says for how long faults have been %s', (kind, faults, text) => {
+  const progress = {
+    nowNs: () => 8e9,
+    activeFaults: () => faults,
+    faultDelay: () => ({ kind, fromNs: 4.5e9 }),
+  };
+  expect(faultsText(progress)).toBe(text);
 });

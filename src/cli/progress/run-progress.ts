@@ -111,7 +111,7 @@ export class RunProgress implements RunTracker {
       `${this.#scenario.on} ${(runMs / 1000).toFixed(1)} s`,
       roundText(this.#scenario, progress.roundCount?.()) ?? 'load',
       `${grouped(opsPerSecond)} ops/s`,
-      activeFaults(progress.activeFaults()),
+      faultsText(progress),
     ].join('  ');
   }
 
@@ -139,7 +139,11 @@ function finalActivity(progress: Progress): string {
 }
 
 export function faultsText(progress: Progress): string {
-  return activeFaults(progress.activeFaults());
+  const [faults, delay] = [progress.activeFaults(), progress.faultDelay?.()];
+  if (delay === undefined) return activeFaults(faults);
+  const since = seconds((progress.nowNs() - delay.fromNs) / 1e6);
+  if (delay.kind === 'prolonged') return `${activeFaults(faults)}, prolonged by ${since}`;
+  return `faults withheld for ${since}${faults.length === 0 ? '' : `, except ${activeFaults(faults)}`}`;
 }
 
 function activeFaults(faults: readonly FaultRecord[]): string {

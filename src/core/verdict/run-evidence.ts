@@ -5,6 +5,7 @@ import type { Accesses } from '../history/access.ts';
 import type { RoundSpan } from '../scenario-rounds.ts';
 import type { ChangedRecord } from './changed-records.ts';
 import type { EgressEvidence } from './egress.ts';
+import type { FaultDelay } from './fault-delay.ts';
 import type { TimeSpan } from './verdict.ts';
 
 /** Stored with the run, so that every command reaches the same verdict. */
@@ -45,6 +46,8 @@ export interface RunEvidence {
   readonly starved?: readonly TimeSpan[];
   /** The median rate of a load that was lowered to fit the machine, in operations per second. */
   readonly fittedRate?: number;
+  /** The periods in which a real run delayed its faults, because the system had been down. */
+  readonly faultDelays?: readonly FaultDelay[];
   /** The connections that left the run. Omitted if there were none, and none could pass unseen. */
   readonly egress?: EgressEvidence;
   /** The intercepted links whose traffic was encrypted or of an unknown protocol, with the server's port. */

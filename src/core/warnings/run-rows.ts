@@ -79,6 +79,11 @@ export const RUN_WARNINGS = {
       `the system was down for ${data.percent} % of the time under faults, which can hide wrong responses; ` +
       `if it has replicas, ${downtimeAdvice(data)}`,
   },
+  'faults-withheld': {
+    text: ({ withheldMs, timeLimitS }: { withheldMs: number; timeLimitS: number }) =>
+      `faults were withheld for ${Math.round(withheldMs / 1000)} s of ${Math.round(timeLimitS)} s, because ` +
+      'the system had been down, so the run had fewer faults than its --nemesis-interval suggests',
+  },
   'never-synced': {
     text: ({ advice }: { advice: string }) =>
       'the nodes wrote files but never synced one under load, so a power failure can lose what they wrote; ' +

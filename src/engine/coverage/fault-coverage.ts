@@ -8,7 +8,7 @@ import { type FaultCoverage, pairsOf } from '../../views/coverage.ts';
 /** A time without a success is an outage if it exceeds all of these, which a slow or idle system does not. */
 const OUTAGE = { ms: 500, operations: 5, latencies: 3 } as const;
 
-type Interval = readonly [fromMs: number, toMs: number];
+export type Interval = readonly [fromMs: number, toMs: number];
 
 export interface FaultedRun {
   readonly history: History;
@@ -29,11 +29,7 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
   const names = nemeses.toSorted();
   const faultsOf = (name: string) => effective.filter(({ nemesis }) => nemesis === name);
   const active = new Map(names.map((name) => [name, timesOf(faultsOf(name))]));
-  const { successes, gaps } = servingOf(history);
-  const latencies = Float64Array.from(successes, ([fromMs, toMs]) => toMs - fromMs).sort();
-  const medianMs = latencies[latencies.length >> 1] ?? 0;
-  const outageMs = Math.max(OUTAGE.ms, (OUTAGE.operations * 1000) / rate, OUTAGE.latencies * medianMs);
-  const outages = gaps.filter(([fromMs, toMs]) => toMs - fromMs > outageMs);
+  const { successes, outages } = serviceOf(history, rate);
   const underFaults = timesOf(
     undone.filter(({ effectCount }) => effectCount > 0),
     undone,
@@ -50,6 +46,15 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
     downMs: Math.round(overlapMs(underFaults, outages)),
     ...(damagedFiles.length > 0 && { damagedFiles }),
   };
+}
+
+/** The successful operations in order of completion, and the outages between them. */
+export function serviceOf(history: History, rate: number): { successes: Interval[]; outages: Interval[] } {
+  const { successes, gaps } = servingOf(history);
+  const latencies = Float64Array.from(successes, ([fromMs, toMs]) => toMs - fromMs).sort();
+  const medianMs = latencies[latencies.length >> 1] ?? 0;
+  const outageMs = Math.max(OUTAGE.ms, (OUTAGE.operations * 1000) / rate, OUTAGE.latencies * medianMs);
+  return { successes, outages: gaps.filter(([fromMs, toMs]) => toMs - fromMs > outageMs) };
 }
 
 /** A fault that has stopped nodes ends before its own heal if the heal of another starts them. */
@@ -89,7 +94,7 @@ function servingOf(history: History): { successes: Interval[]; gaps: Interval[] 
 }
 
 /** Disjoint intervals in order. */
-function union(intervals: readonly Interval[]): Interval[] {
+export function union(intervals: readonly Interval[]): Interval[] {
   const merged: [number, number][] = [];
   for (const [fromMs, toMs] of intervals.toSorted((a, b) => a[0] - b[0])) {
     const last = merged.at(-1);
@@ -100,7 +105,7 @@ function union(intervals: readonly Interval[]): Interval[] {
 }
 
 /** Both lists are disjoint and in order. */
-function overlapMs(first: readonly Interval[], second: readonly Interval[]): number {
+export function overlapMs(first: readonly Interval[], second: readonly Interval[]): number {
   let totalMs = 0;
   for (let i = 0, j = 0; i < first.length && j < second.length; ) {
     const [a, b] = [first[i]!, second[j]!];

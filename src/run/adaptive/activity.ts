@@ -44,6 +44,8 @@ export class Activity {
   unservedSinceNs = Infinity;
   /** The past periods of `downSinceNs` that lasted longer than `OUTAGE_NS_MIN`. */
   readonly outages: TimeSpan[] = [];
+  /** The longest time from a fault or a heal, or from the start of the load, to the end of an outage. */
+  recoveryNsMax = 0;
   /** The latest line that its node had not logged for a while. */
   rareLine: Trigger | null = null;
   /** Called when a log line makes operations due. */
@@ -147,7 +149,9 @@ export class Activity {
     if (isUpdate) this.unservedSinceNs = Infinity;
     // After a read, the outage continues from the first update that is still unserved.
     const untilNs = Math.min(timeNs, this.downSinceNs);
-    if (untilNs > fromNs && timeNs - fromNs > OUTAGE_NS_MIN) this.outages.push({ fromNs, untilNs });
+    if (untilNs <= fromNs || timeNs - fromNs <= OUTAGE_NS_MIN) return;
+    this.outages.push({ fromNs, untilNs });
+    this.recoveryNsMax = Math.max(this.recoveryNsMax, untilNs - Math.max(fromNs, this.faultNs));
   }
 
   /** A failed operation tells a node that it is cut off. Without one, it keeps its stale beliefs. */

@@ -98,6 +98,7 @@ function runEvidence(system: System, { load, end }: Round, scenario: Scenario): 
     ...gaps,
     ...(signal?.aborted && { interrupted: true }),
     ...(fittedRate !== undefined && { fittedRate }),
+    ...withoutEmptyFields({ faultDelays: journal.pacing?.delaysBefore(end.durationMs * 1e6) }),
   };
 }
 

@@ -105,6 +105,7 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
     history,
     triggers,
     activity,
+    pacing: journal.pacing,
     extendedFor,
     shortRecovery,
     fittedRate,
