@@ -22,6 +22,8 @@ export class SimEvent {
   cause = 0;
   /** Of a callback. */
   caller: Caller = 'host';
+  /** Whether it is a turn or a timer of a native program. */
+  isNative = false;
   /** Whether it is part of its process's `callbackCount`. */
   #isCounted: boolean;
 

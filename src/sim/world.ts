@@ -95,6 +95,8 @@ export class SimWorld {
   progressCount = 0;
   /** The system calls of native programs. */
   callCount = 0;
+  /** Set by a native event that leaves this thread in a state in which only native events should run. */
+  onNativeEnd: (() => void) | null = null;
   /** Until the first fault, or the first message that a counterfactual drops or delays. */
   isFaultFree = true;
   #queue = new EventQueue();
@@ -471,6 +473,7 @@ export class SimWorld {
     if (this.#wakeNs < nextNs) {
       this.nowNs = this.#wakeNs;
       this.#wakeNs = Number.POSITIVE_INFINITY;
+      this.endNativeEvents();
       this.#wake();
       return true;
     }
@@ -483,6 +486,12 @@ export class SimWorld {
     return true;
   }
 
+  /** Call before anything but a native event runs. */
+  endNativeEvents(): void {
+    this.onNativeEnd?.();
+    this.onNativeEnd = null;
+  }
+
   #take(event: SimEvent): void {
     const process = event.process;
     if (process.paused) {
@@ -491,6 +500,7 @@ export class SimWorld {
     }
     const payload = event.payload;
     if (payload === null && event.from === null) return;
+    if (!event.isNative) this.endNativeEvents();
     event.settle();
     this.eventCount++;
     const index = process.machine.index;

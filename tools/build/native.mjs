@@ -18,7 +18,8 @@ const FLAGS = [
   '-fno-stack-protector',
 ];
 const OUTPUTS = {
-  'tracer.node': ['tracer.c'],
+  // The addon's signal handlers outlive the worker thread that has loaded it.
+  'tracer.node': ['tracer.c', '-Wl,-z,nodelete'],
   'vdso.so': ['vdso.c', '-Wl,-T,vdso.lds,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1'],
 };
 

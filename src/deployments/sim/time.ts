@@ -125,6 +125,7 @@ export class SimTime implements Time {
   /** A terminated slice runs no `finally` block, and later runs share this process. */
   #restoreProcess(): void {
     for (const task of this.#tasks) task.restore();
+    this.#world.endNativeEvents();
     this.#guard.disarm();
     // Otherwise the hung program would receive the assertions of every later run's clients.
     enterProgram(null);
@@ -159,6 +160,7 @@ export class SimTime implements Time {
           throw new FaultlineError('stuck', 'nothing is left to happen and the run is not over');
       }
     } finally {
+      world.endNativeEvents();
       this.#guard.disarm();
     }
     if (this.#guard.failure) throw this.#guard.failure;

@@ -100,10 +100,12 @@ export class GuestClock {
     const waitNs = Math.min(this.remainingNs(deadline), deadline.isWall ? WALL_CHECK_NS : WAIT_NS_MAX);
     const dueNs = this.monotonicNs + waitNs;
     const delayNs = this.#process.machine.clock.toTrueNs(Math.max(0, dueNs - this.#worldNs()) / NS_PER_MS);
-    return this.#world.callLater(this.#process, delayNs, () => {
+    const event = this.#world.callLater(this.#process, delayNs, () => {
       this.monotonicNs = Math.max(this.monotonicNs, dueNs);
       this.catchUp();
       fn();
     });
+    event.isNative = true;
+    return event;
   }
 }

@@ -91,7 +91,7 @@ export class Scheduler {
 
   readonly #turn = (): void => {
     const { kernel, incarnation, clock } = this.#machine;
-    const { shared } = this.#machine;
+    const { shared, host } = this.#machine;
     this.#check.that(shared.runningThread === undefined, 'one thread runs at a time');
     this.#check.that(!incarnation.paused, 'no thread of a paused node runs');
     const thread = this.#takeRunnable();
@@ -101,6 +101,8 @@ export class Scheduler {
     shared.calls?.onTurn();
     const startNs = clock.monotonicNs;
     this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
+    host.disableCounter();
+    kernel.world.onNativeEnd = host.enableCounter;
     try {
       if (thread.isRunnable) this.#dispatcher.retry(thread);
       // A call that the real kernel runs must take effect before another thread does anything.

@@ -25,6 +25,11 @@ export interface Addon {
   view(address: number, length: number): ArrayBuffer;
   /** Makes this signal interrupt a wait, and have no other effect. */
   interruptOn(signal: number): number;
+  /**
+   * Makes a thread of this process enable its time stamp counter when it reads the counter, or forks. Returns
+   * 0 if that is not possible.
+   */
+  guardCounter(): 0 | 1;
 }
 
 /** The build puts its binaries beside the compiled form of this file. */

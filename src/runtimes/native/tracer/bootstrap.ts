@@ -2,7 +2,7 @@
 import { MAP, OPEN, PROT, RLIMIT, SIG, STACK_BYTES } from '../abi/constants.ts';
 import { cString, longs } from '../abi/words.ts';
 import { filterProgram } from './filter.ts';
-import { hostRefuses, type TracerHost } from './host.ts';
+import { hostRefuses, type TracerHost, TSC } from './host.ts';
 import { REGISTER } from './registers.ts';
 import { AREA, type Argument } from './shared-area.ts';
 import { hasEnded, PTRACE, STOP, Tracee } from './tracee.ts';
@@ -10,7 +10,7 @@ import { hasEnded, PTRACE, STOP, Tracee } from './tracee.ts';
 /** TRACESYSGOOD, TRACEFORK, TRACEVFORK, TRACECLONE, TRACEEXEC, TRACESECCOMP and EXITKILL. */
 const TRACE_OPTIONS = 0x10_009f;
 const ADDR_NO_RANDOMIZE = 0x4_0000;
-const PR = { SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38 } as const;
+const PR_SET_NO_NEW_PRIVS = 38;
 const SECCOMP_SET_MODE_FILTER = 1;
 const AUX = { NULL: 0, ENTRY: 9, RANDOM: 25, SYSINFO_EHDR: 33 } as const;
 /** The only real descriptor that a guest keeps. */
@@ -47,8 +47,8 @@ function confine(tracee: Tracee): void {
   callInPlace(tracee, 'personality', ADDR_NO_RANDOMIZE);
   callInPlace(tracee, 'setrlimit', RLIMIT.STACK, longs(STACK_BYTES, STACK_BYTES));
   callInPlace(tracee, 'setrlimit', RLIMIT.CORE, longs(0, 0));
-  callInPlace(tracee, 'prctl', PR.SET_TSC, PR.TSC_SIGSEGV);
-  callInPlace(tracee, 'prctl', PR.SET_NO_NEW_PRIVS, 1);
+  callInPlace(tracee, 'prctl', TSC.SET, TSC.SIGSEGV);
+  callInPlace(tracee, 'prctl', PR_SET_NO_NEW_PRIVS, 1);
   const { length, code } = filterProgram();
   // The arguments of a call start at the same address, so the header can point to the code after it.
   const [start = 0] = host.area.place([code]);

@@ -20,6 +20,10 @@ const SIGACTION_BYTES = 32;
 const SA_NOCLDSTOP = 1;
 const CPU_SET_BYTES = 128;
 const MFD_CLOEXEC = 1;
+const PRCTL = numberOfCall('prctl');
+
+/** The arguments of `prctl` that decide whether `rdtsc` faults in a thread. */
+export const TSC = { SET: 26, ENABLE: 1, SIGSEGV: 2 } as const;
 
 export const REFUSAL_ADVICE = '"faultline doctor" says how to enable them; or use --on local';
 
@@ -39,6 +43,7 @@ export class TracerHost {
   readonly #cpusBefore = Buffer.alloc(CPU_SET_BYTES);
   readonly #timer = ints(0);
   #guestCount = 0;
+  #mayDisableCounter = false;
 
   static shared(): TracerHost {
     shared ??= new TracerHost();
@@ -67,10 +72,22 @@ export class TracerHost {
     this.#pin();
     this.#ignoreStopsOfChildren();
     this.addon.interruptOn(TICK_SIGNAL);
+    this.#mayDisableCounter = this.addon.guardCounter() === 1;
     const event = padded(SIGEVENT_BYTES, longs(0), ints(TICK_SIGNAL, SIGEV_THREAD_ID, this.call('gettid')));
     this.call('timer_create', CLOCK.MONOTONIC, event, this.#timer);
     this.#tickEvery(TICK_MS);
   }
+
+  /**
+   * Call before a guest makes a series of calls, and `enableCounter` after it. `rdtsc` faults in guests, so
+   * unless it also does here, Linux writes a control register at each switch between the two. Some
+   * hypervisors intercept that write, which then costs more than the rest of a guest's stop.
+   */
+  disableCounter(): void {
+    if (this.#mayDisableCounter) this.addon.systemCall(PRCTL, TSC.SET, TSC.SIGSEGV);
+  }
+
+  readonly enableCounter = (): void => void this.addon.systemCall(PRCTL, TSC.SET, TSC.ENABLE);
 
   /** The short ticks last until the last guest has ended. */
   shortenTicks(): void {
@@ -84,6 +101,7 @@ export class TracerHost {
 
   removeGuest(): void {
     if (--this.#guestCount > 0) return;
+    this.enableCounter();
     this.call('timer_delete', this.#timer.readInt32LE());
     this.call('sched_setaffinity', 0, CPU_SET_BYTES, this.#cpusBefore);
   }
