@@ -201,7 +201,7 @@ export const TIME_CALLS: Handlers = {
   timerfd_settime(thread, fd, flags, value, previous) {
     const file = timerFdOf(thread, fd);
     const setting = file.timer.settingAt(thread.memory, value, (flags & TIMER_ABSTIME) !== 0);
-    thread.memory.writeOptional(previous, file.timer.bytes());
+    if (previous !== 0) thread.memory.write(previous, file.timer.bytes());
     file.set(setting);
   },
   timerfd_gettime: (thread, fd, result) => thread.memory.write(result, timerFdOf(thread, fd).timer.bytes()),

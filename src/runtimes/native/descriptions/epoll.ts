@@ -2,7 +2,6 @@
 import type { Change } from '../../../sim/kernel/descriptors.ts';
 import { fail } from '../../../sim/kernel/errno.ts';
 import { POLL } from '../abi/constants.ts';
-import { ints } from '../abi/words.ts';
 import type { Thread } from '../guest/thread.ts';
 import { eventsOf, NORMAL, Stream } from './stream.ts';
 
@@ -81,17 +80,19 @@ export class Epoll extends Stream {
   /** Up to `count` structures of `epoll_event`. */
   take(count: number, thread: Thread): Buffer {
     if (this.#changed.size === 0) return NO_EVENTS;
-    const parts: Buffer[] = [];
+    const bytes = Buffer.allocUnsafe(EPOLL_EVENT_BYTES * Math.min(count, this.#changed.size));
+    let at = 0;
     for (const interest of [...this.#changed]) {
-      if (parts.length === 2 * count) break;
+      if (at === bytes.length) break;
       const events = readyEvents(interest, thread);
       this.#changed.delete(interest);
       if (events === 0) continue;
-      parts.push(ints(events), interest.data);
+      bytes.set(interest.data, bytes.writeInt32LE(events, at));
+      at += EPOLL_EVENT_BYTES;
       if ((interest.events & EPOLLONESHOT) !== 0) interest.events = 0;
       else if ((interest.events & EPOLLET) === 0) this.#changed.add(interest);
     }
-    return Buffer.concat(parts);
+    return bytes.subarray(0, at);
   }
 
   protected override onLastClose(): void {

@@ -17,10 +17,12 @@ const UTC_FILE = '/usr/share/zoneinfo/Etc/UTC';
 const UTC_BLOCK = `TZif2${'\0'.repeat(34)}\x01\0\0\0\x04${'\0'.repeat(6)}UTC\0`;
 
 /** Programs learn the name of the time zone from the target of a link. */
-export const GENERATED_LINKS: Readonly<Record<string, string>> = { '/etc/localtime': UTC_FILE };
+export const GENERATED_LINKS: ReadonlyMap<string, string> = new Map([['/etc/localtime', UTC_FILE]]);
+
+type Generator = (process: GuestProcess) => string;
 
 /** Null for a file that is hidden, because its content would differ between hosts. */
-export const GENERATED: Readonly<Record<string, ((process: GuestProcess) => string) | null>> = {
+const FILES: Readonly<Record<string, Generator | null>> = {
   '/etc/passwd': () =>
     lines(
       'root:x:0:0::/root:/bin/sh',
@@ -45,3 +47,6 @@ export const GENERATED: Readonly<Record<string, ((process: GuestProcess) => stri
   '/etc/ld.so.preload': null,
   '/etc/mtab': mountTable,
 };
+
+/** A map, because V8 interns each string that is looked up in an object. */
+export const GENERATED: ReadonlyMap<string, Generator | null> = new Map(Object.entries(FILES));

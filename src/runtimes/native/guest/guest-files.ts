@@ -164,12 +164,12 @@ export class GuestFiles {
   #find(path: string, follow: boolean): Located | Found {
     if (isProcPath(path)) return this.proc.find(path, follow);
     if (this.vfs.mounts !== undefined) return this.vfs.find(path, follow);
-    const target = GENERATED_LINKS[path];
+    const target = GENERATED_LINKS.get(path);
     if (target !== undefined)
       return follow
         ? this.find(target, true)
         : { entry: new Symlink(target), volume: this.#tree.shared, path };
-    const generate = GENERATED[path];
+    const generate = GENERATED.get(path);
     if (generate === undefined) return this.vfs.find(path, follow);
     const entry = new Inode();
     entry.links = 1;

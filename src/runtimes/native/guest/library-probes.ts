@@ -20,5 +20,5 @@ const PATH_ARGUMENT = new Map(
 export function isFailedProbe({ call, memory, tracee }: Thread, outcome: Outcome): boolean {
   const at = outcome instanceof Errno && outcome.code === 'ENOENT' ? PATH_ARGUMENT.get(call) : undefined;
   const address = at === undefined ? 0 : tracee.registers.argument(at);
-  return address !== 0 && CPU_DIRECTORY.test(memory.string(address));
+  return address !== 0 && CPU_DIRECTORY.test(memory.knownString(address));
 }

@@ -56,7 +56,7 @@ export class Refusals {
     if (code === 'EXDEV') this.#add('call', `${nameOfCall(call)} between file systems (${code})`);
     const at = code === 'ENOENT' ? PATH_ARGUMENT.get(call) : undefined;
     const address = at === undefined ? 0 : tracee.registers.argument(at);
-    const path = address === 0 ? '' : memory.string(address);
+    const path = address === 0 ? '' : memory.knownString(address);
     if (KERNEL_PATH.test(path)) this.#add('path', path.replace(/(?<=^\/proc\/(\w+\/task\/)?)\d+/g, 'PID'));
   }
 

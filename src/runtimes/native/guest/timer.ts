@@ -47,7 +47,7 @@ export class Timer {
 
   /** Reads such a structure. */
   settingAt(memory: GuestMemory, address: number, isAbsolute: boolean, unitNs = 1): TimerSetting {
-    const [intervalNs, valueNs] = [memory.timeNs(address, unitNs), memory.timeNs(address + 16, unitNs)];
+    const [intervalNs, valueNs] = memory.timePairNs(address, unitNs);
     if (valueNs === 0) return { due: null, intervalNs };
     if (!isAbsolute) return { due: this.#clock.after(valueNs), intervalNs };
     const { isWall } = this;

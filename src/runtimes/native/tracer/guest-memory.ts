@@ -7,6 +7,7 @@ import type { Addon } from './addon.ts';
 
 const STRING_CHUNK_BYTES = 256;
 const IOV_MAX = 1024;
+const TIME_BYTES = 16;
 /** For values that are decoded at once. V8 does not move a buffer of this size. */
 const SCRATCH = Buffer.alloc(128);
 
@@ -15,10 +16,19 @@ export interface Span {
   readonly length: number;
 }
 
+function decodeTimeNs(bytes: Buffer, at: number, unitNs: number, baseS: number): number {
+  const seconds = readLong(bytes, at);
+  const fractionNs = readLong(bytes, at + 8) * unitNs;
+  if (seconds < 0 || fractionNs < 0 || (unitNs === 1 && fractionNs >= NS_PER_S)) fail('EINVAL');
+  return (seconds - baseS) * NS_PER_S + fractionNs;
+}
+
 export class GuestMemory {
   readonly #addon: Addon;
   readonly #thread: number;
   readonly #scratchAddress: number;
+  #latestAddress = -1;
+  #latestText = '';
 
   constructor(addon: Addon, thread: number) {
     this.#addon = addon;
@@ -61,10 +71,13 @@ export class GuestMemory {
 
   /** A `timespec`, or with a `unitNs` of 1,000 a `timeval`, in nanoseconds since `baseS`. */
   timeNs(address: number, unitNs = 1, baseS = 0): number {
-    const bytes = this.#peek(address, 16);
-    const [seconds, fractionNs] = [readLong(bytes, 0), readLong(bytes, 8) * unitNs];
-    if (seconds < 0 || fractionNs < 0 || (unitNs === 1 && fractionNs >= NS_PER_S)) fail('EINVAL');
-    return (seconds - baseS) * NS_PER_S + fractionNs;
+    return decodeTimeNs(this.#peek(address, TIME_BYTES), 0, unitNs, baseS);
+  }
+
+  /** Two adjacent times, as in an `itimerspec`. */
+  timePairNs(address: number, unitNs: number): [number, number] {
+    const bytes = this.#peek(address, 2 * TIME_BYTES);
+    return [decodeTimeNs(bytes, 0, unitNs, 0), decodeTimeNs(bytes, TIME_BYTES, unitNs, 0)];
   }
 
   /** Without the final zero. */
@@ -79,7 +92,14 @@ export class GuestMemory {
   }
 
   string(address: number): string {
-    return this.stringBytes(address).toString();
+    this.#latestText = this.stringBytes(address).toString();
+    this.#latestAddress = address;
+    return this.#latestText;
+  }
+
+  /** A string that the handler of the present call has read. The latest one is not copied again. */
+  knownString(address: number): string {
+    return address === this.#latestAddress ? this.#latestText : this.string(address);
   }
 
   /** A list of pointers that ends with a null pointer. */

@@ -76,7 +76,8 @@ export function resolve(
     if (name.length * UTF8_BYTES_PER_UNIT_MAX > NAME_BYTES_MAX && byteLength(name) > NAME_BYTES_MAX)
       fail('ENAMETOOLONG');
     const { directory, path: above, volume: outer, mount } = steps.at(-1)!;
-    const mounted = mounts?.get(`${above}/${name}`);
+    const here = `${above}/${name}`;
+    const mounted = mounts?.get(here);
     const entry = mounted?.top() ?? tree.enter(machine, directory, name);
     const isLast = remaining.length === 0;
     if ((mounted?.type === 'proc' || mounted?.type === 'sysfs') && (!isLast || follow))
@@ -93,18 +94,37 @@ export function resolve(
     const isBytecode = name === BYTECODE_DIRECTORY && outer === disk;
     const top = mounted === undefined ? tree.mountedAt(entry) : (mounted.volume ?? disk);
     const volume = top ?? (isBytecode ? tree.memory : outer);
-    const here = { path: `${above}/${name}`, volume, mount: mounted ?? mount };
     if (entry !== undefined && !(entry instanceof Directory) && (!isLast || hasTrailingSlash))
       fail('ENOTDIR');
     if (isLast) {
-      const slot = mounted?.slot ?? { directory, name };
-      return { ...here, ...slot, entry, ancestors: ancestors(), hasTrailingSlash, isUnnamed: false };
+      // Node 20 is slow to add fields after a spread, and a server's start may resolve 100,000 paths.
+      return {
+        directory: mounted?.slot?.directory ?? directory,
+        name: mounted?.slot?.name ?? name,
+        entry,
+        volume,
+        mount: mounted ?? mount,
+        path: here,
+        ancestors: ancestors(),
+        hasTrailingSlash,
+        isUnnamed: false,
+      };
     }
-    steps.push({ ...here, directory: (entry as Directory | undefined) ?? fail('ENOENT') });
+    const next = (entry as Directory | undefined) ?? fail('ENOENT');
+    steps.push({ directory: next, path: here, volume, mount: mounted ?? mount });
   }
   const { directory, path: here, volume, mount } = steps.pop()!;
-  const unnamed = { directory, name: '.', entry: directory, hasTrailingSlash, isUnnamed: true };
-  return { ...unnamed, volume, mount, path: here || '/', ancestors: ancestors() };
+  return {
+    directory,
+    name: '.',
+    entry: directory,
+    volume,
+    mount,
+    path: here || '/',
+    ancestors: ancestors(),
+    hasTrailingSlash,
+    isUnnamed: true,
+  };
 }
 
 export function byteLength(text: string): number {
@@ -113,8 +133,11 @@ export function byteLength(text: string): number {
 
 /** Last component first. */
 function componentsOf(path: string): string[] {
-  return path
-    .split('/')
-    .filter((name) => name !== '')
-    .reverse();
+  const names: string[] = [];
+  for (let end = path.length; end > 0; ) {
+    const slash = path.lastIndexOf('/', end - 1);
+    if (slash + 1 < end) names.push(path.slice(slash + 1, end));
+    end = slash;
+  }
+  return names;
 }
