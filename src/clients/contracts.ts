@@ -68,6 +68,8 @@ export const BALANCE = 10;
 export const FIXED_KEYS = 3;
 /** `register` never stops taking new keys. */
 export const LATE_KEY = 1000;
+/** More elements than fit on the usual first page of a list. */
+export const LONG_LIST = 130;
 
 /** The values of an invocation's placeholders. */
 export function argumentsOf({ f, key, value }: Invocation): Readonly<Record<string, unknown>> {

@@ -1,6 +1,7 @@
 /**
- * Checks a client description before the system: a few operations, one at a time and without faults. They
- * get a cluster of their own, so the real run starts with the same data and trace as it would without them.
+ * Checks a client description: a few operations, one at a time and without faults. They get a cluster of
+ * their own, so the real run starts with the same data and trace as it would without them. That costs a boot,
+ * so the run goes first where it can, and the check follows only if the run has left a doubt.
  */
 
 import { type Catalog, isPath } from '../catalog.ts';
@@ -32,10 +33,11 @@ import {
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { PassRecord } from './checked-clients.ts';
+import { ClientEvidence, type RunWatch } from './client-evidence.ts';
 import { maskOf } from './mask.ts';
 import { withNativeFallback } from './native-fallback.ts';
 import { UserErrors } from './user-errors.ts';
-import { UserFileChanged } from './user-file-backup.ts';
+import { UserFileBackup, UserFileChanged } from './user-file-backup.ts';
 import { UserFileGuard } from './user-file-guard.ts';
 
 export interface CheckRequest {
@@ -48,37 +50,55 @@ export interface CheckRequest {
   onPhase?(doing: string): void;
   onNote?(text: string): void;
   /** Starts a cluster that nothing records. */
-  start(scenario: Scenario, parts: Parts, userErrors: UserErrors): Promise<Cluster>;
+  start(scenario: Scenario, parts: Parts, userErrors: UserErrors, signal?: AbortSignal): Promise<Cluster>;
+}
+
+export interface CheckedRun<Outcome> {
+  make(watch?: RunWatch): Promise<Outcome>;
+  /** Removes what `make` has recorded. */
+  discard(): void;
+}
+
+/** What a command knows about one description. */
+interface CheckState {
+  readonly record: PassRecord;
+  readonly hasPassed: boolean;
+  readonly evidence: ClientEvidence | undefined;
+  /** Set when the check starts. A command makes it at most once. */
+  finding?: Promise<Finding>;
 }
 
 /** Undefined if the system does not start, or ends: the real run then says so, and keeps the logs. */
 type Finding = Misfit | null | undefined;
 
+/** A mistake that only a checker notices is reported after the run or its first round, in real time. */
+const UNCHECKED_REAL_S_MAX = 60;
+
 const ADVICE =
   'If your description is right, the system fails without faults; "check: false" beside the protocol lets the run show how.';
 
 /**
- * Makes the run, unless the description does not fit: then it throws `BadInputError`. A description that has
+ * Makes the run, and throws `BadInputError` if the description does not fit. A description that has
  * passed before is checked only after a run that is not valid, because the system may have changed since.
  */
 export async function withClientCheck<Outcome extends { readonly valid: Verdict }>(
   request: CheckRequest,
   parts: Parts,
-  run: () => Promise<Outcome>,
+  run: CheckedRun<Outcome>,
 ): Promise<Outcome> {
   const { scenario, catalog, plan, signal } = request;
   const { target, workload, deployment } = parts;
   const described = describedClientOf(target.plugin, workload.name);
-  if (described === undefined) return run();
+  if (described === undefined) return run.make();
   await described.checkRequirements(deployment);
   // Resources were checked when they were learned, and their workload ignores old data.
-  if (described.resources !== undefined) return run();
+  if (described.resources !== undefined) return run.make();
   // A run that repeats or varies another has the description of that one.
   const isRepeated = (plan ?? scenario.file ?? scenario.whatIf) !== undefined;
-  if (isRepeated || !isPath(scenario.target)) return run();
+  if (isRepeated || !isPath(scenario.target)) return run.make();
   const key = JSON.stringify([scenario.target, workload.name, deployment.name]);
   const outcome = await (described.description.check === false
-    ? run()
+    ? run.make()
     : checkedRun(request, parts, key, run));
   // Each simulated start has the same data, so another cluster shows what this run began with.
   if (outcome.valid === false && deployment.deterministic && !signal?.aborted)
@@ -197,24 +217,25 @@ async function checkedRun<Outcome extends { readonly valid: Verdict }>(
   request: CheckRequest,
   parts: Parts,
   key: string,
-  run: () => Promise<Outcome>,
+  run: CheckedRun<Outcome>,
 ): Promise<Outcome> {
   const { scenario, catalog, signal } = request;
   const { target, workload, deployment } = parts;
   const described = describedClientOf(target.plugin, workload.name)!;
-  const { record, hasPassed } = await catalog.once(`record ${key}`, async () => {
+  const state = await catalog.once(`check ${key}`, async (): Promise<CheckState> => {
     const inputs = [described.description, workload.name, deployment.name, scenario.settings];
     const record = new PassRecord(target.file, inputs);
-    return { record, hasPassed: record.exists };
+    return { record, hasPassed: record.exists, evidence: ClientEvidence.of(workload.name) };
   });
-  const check = () => catalog.once(`check ${key}`, () => checkClient(request, parts, record));
-  if (!hasPassed) {
-    throwIfMisfit(parts, await check());
+  if (!state.hasPassed) {
+    const first = mayRunFirst(request, parts, state) && (await runBeforeCheck(request, parts, state, run));
+    if (first) return first;
+    throwIfMisfit(parts, await checkOnce(request, parts, state));
     request.onPhase?.('starting the nodes');
   }
-  const outcome = await run();
+  const outcome = await run.make();
   if (outcome.valid === true || signal?.aborted) return outcome;
-  const misfit = await check().catch((error: unknown) => {
+  const misfit = await checkOnce(request, parts, state).catch((error: unknown) => {
     // The run itself may have created the file.
     if (error instanceof UserFileChanged) return undefined;
     throw error;
@@ -222,6 +243,45 @@ async function checkedRun<Outcome extends { readonly valid: Verdict }>(
   // Data that the run itself has left says nothing against its verdict.
   if (!misfit?.isOldData) throwIfMisfit(parts, misfit);
   return outcome;
+}
+
+function mayRunFirst({ scenario, catalog }: CheckRequest, parts: Parts, state: CheckState): boolean {
+  if (state.evidence === undefined || state.finding !== undefined) return false;
+  // Only the check stops at the first request that changes one of the user's files.
+  if (UserFileBackup.of(parts, catalog) !== undefined) return false;
+  const { timeLimitS } = scenario.rounds?.[0] ?? scenario;
+  return parts.deployment.deterministic === true || timeLimitS <= UNCHECKED_REAL_S_MAX;
+}
+
+/** Undefined if the run has made way for the check, and must start again. */
+async function runBeforeCheck<Outcome extends { readonly valid: Verdict }>(
+  request: CheckRequest,
+  parts: Parts,
+  state: CheckState,
+  run: CheckedRun<Outcome>,
+): Promise<Outcome | undefined> {
+  const watch = state.evidence!.watch();
+  const outcome = await run.make(watch);
+  if (outcome.valid === true && state.evidence!.isComplete && !watch.signal.aborted) return outcome;
+  if (outcome.valid === 'unknown' && request.signal?.aborted) return outcome;
+  // A verdict rests on the description, so an interruption cannot skip the check.
+  const signal = outcome.valid === 'unknown' ? request.signal : undefined;
+  try {
+    throwIfMisfit(parts, await checkOnce({ ...request, signal }, parts, state));
+  } catch (error) {
+    if (error instanceof BadInputError && error.code === 'client-misfit') run.discard();
+    throw error;
+  }
+  // Only a simulated failure is sure to recur.
+  const isFinal = request.signal?.aborted || (outcome.valid === false && !parts.deployment.deterministic);
+  if (!watch.signal.aborted || isFinal) return outcome;
+  run.discard();
+  return undefined;
+}
+
+function checkOnce(request: CheckRequest, parts: Parts, state: CheckState): Promise<Finding> {
+  state.finding ??= checkClient(request, parts, state.record);
+  return state.finding;
 }
 
 async function checkClient(request: CheckRequest, parts: Parts, record: PassRecord): Promise<Finding> {
@@ -308,11 +368,11 @@ async function askOwnCluster<T>(
   userErrors: UserErrors,
   f: string,
 ): Promise<T | undefined> {
-  const { scenario, start } = request;
+  const { scenario, start, signal } = request;
   const { triggers: _triggers, forks: _forks, whatIf: _whatIf, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
   const guard = UserFileGuard.create(parts, request.catalog);
-  const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
+  const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors, signal);
   try {
     if (f === CHECK_CLIENT) request.onPhase?.('checking the client: waiting for the nodes to start');
     await cluster.ready(() => guard?.begin());

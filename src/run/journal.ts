@@ -29,6 +29,8 @@ export interface JournalSetup {
   readonly parts: Parts;
   readonly mask: EnvironmentMask;
   readonly recorder: Recorder | undefined;
+  /** Sees each operation after the recorder. */
+  readonly onOp?: ((op: NewOp) => void) | undefined;
 }
 
 export class Journal {
@@ -98,6 +100,7 @@ export class Journal {
     op.index = index;
     masked.index = index;
     recorder?.op(masked as NewOp & { index: number });
+    this.#setup.onOp?.(op);
     return index;
   }
 }

@@ -64,6 +64,9 @@ export class RunWriter {
     for (const file of [this.#history, ...this.#logs.values(), this.#messages])
       if (file !== null)
         guarded({ verb: 'write', path: file.path }, () => rmSync(file.path, { force: true }));
+    // Real nodes would otherwise start with the data of the discarded run.
+    const data = join(this.dir, 'data');
+    guarded({ verb: 'write', path: data }, () => rmSync(data, { recursive: true, force: true }));
     this.#logs.clear();
     this.#messages = null;
     this.#messageCount = 0;

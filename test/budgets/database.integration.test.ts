@@ -12,7 +12,7 @@ const suffix = canRun ? '' : ': NOT TESTED, needs PostgreSQL and a C compiler on
 
 it.runIf(canRun)(`a test of a service with PostgreSQL${suffix}`, { timeout: 600_000 }, async () => {
   // The margin is wider here, because the counts depend on the installed version of PostgreSQL.
-  const budget = { boots: 2, events: 4500, systemCalls: 9000 };
+  const budget = { boots: 1, events: 4000, systemCalls: 6000 };
   const test = `test ${TARGET} --on sim -t 1 --seed 1 --set rowLock=on --no-report`;
   expect(await runWithin(new InProcessUser(), test, budget)).toMatchObject({ valid: true });
 });

@@ -22,7 +22,7 @@ export interface Work {
 export async function runWithin(user: InProcessUser, command: string, budget: Work) {
   // A world without clients prepares a disk or probes a program, and runs only if its result is not cached.
   const addClient = vi.spyOn(SimWorld.prototype, 'addClient');
-  // The check of a client description is one more boot, which the user's cache would sometimes save.
+  // The check of a client description may be one more boot, which the user's cache would sometimes save.
   const hasPassed = vi.spyOn(PassRecord.prototype, 'exists', 'get').mockReturnValue(false);
   try {
     const output = await user.runJson(command);

@@ -173,6 +173,7 @@ describe('the check', () => {
   async function clusterStarts() {
     const { default: sim } = await import('../../src/deployments/sim.ts');
     const start = vi.spyOn(sim, 'start');
+    onTestFinished(() => start.mockRestore());
     return () =>
       start.mock.calls.splice(0).filter(([{ concurrency, runDir }]) => concurrency === 1 && runDir === '')
         .length;
@@ -201,19 +202,65 @@ describe('the check', () => {
     onTestFinished(() => vi.restoreAllMocks());
     const target = `${describedUser().dir}/target.yaml`;
     const catalog = new Catalog();
-    const scenario = await resolveScenario({ target, on: 'sim', seed: 1 }, catalog);
+    const scenario = await resolveScenario({ target, workload: 'bank', on: 'sim', seed: 1 }, catalog);
     const { valid, evidence } = await run({ scenario, catalog, signal: controller.signal });
     expect([valid, evidence.interrupted]).toEqual(['unknown', true]);
   });
 
-  it('runs once for many seeds, and again only after a run that is not valid', async ({ onTestFinished }) => {
+  it.each(['counter', 'register', 'set', 'queue', 'effects'])(
+    'needs no cluster after a valid run of %s that has tried the description',
+    async (workload) => {
+      const checks = await clusterStarts();
+      const command = `test target.yaml -w ${workload} ${SHORT.replace('--rate 40', '--rate 400')}`;
+      expect([(await describedUser().runHere(command)).exitCode, checks()]).toEqual([0, 0]);
+    },
+  );
+
+  it('stops a long run at the first response that the description does not cover', async () => {
+    const user = describedUser(['POST /counters/', 'POST /counter/']);
+    const catalog = new Catalog();
+    const input = { target: `${user.dir}/target.yaml`, on: 'sim', seed: 1, timeLimitS: 3600 };
+    const recorder = { dir: '', op: vi.fn(), log() {} };
+    const outcome = run({ scenario: await resolveScenario(input, catalog), catalog, recorder });
+    await expect(outcome).rejects.toThrow('does not fit the system');
+    expect(recorder.op.mock.calls.length).toBeLessThan(100);
+  });
+
+  it('starts the run again if it passes, with the trace that any later command has', async () => {
     const checks = await clusterStarts();
-    onTestFinished(() => vi.restoreAllMocks());
     const user = describedUser();
-    const command = `test target.yaml ${SHORT} --test-count 3`;
+    const command = `test target.yaml ${SHORT} -w queue --set bug=busy`;
+    const results = [];
+    for (const expected of [1, 0]) {
+      await user.runHere(command);
+      expect(checks()).toBe(expected);
+      const { traceHash, valid } = JSON.parse(user.read('runs/latest/result.json'));
+      results.push([valid, traceHash, user.read('runs/latest/history.jsonl')]);
+    }
+    expect(results[0]).toEqual([true, expect.any(String), expect.stringContaining('client-error')]);
+    expect(results[0]).toEqual(results[1]);
+  });
+
+  it('is not skipped if a run that looks invalid is interrupted', async () => {
+    const user = describedUser(['GET /counters/', 'GET /counter/']);
+    const catalog = new Catalog();
+    const scenario = await resolveScenario(
+      { target: `${user.dir}/target.yaml`, on: 'sim', seed: 1 },
+      catalog,
+    );
+    const interrupt = new AbortController();
+    const recorder = { dir: '', op: ({ index }) => index === 200 && interrupt.abort(), log() {} };
+    const outcome = run({ scenario, catalog, recorder, signal: interrupt.signal });
+    await expect(outcome).rejects.toThrow('does not fit the system');
+  });
+
+  it('runs once for many seeds, and again only after a run that is not valid', async () => {
+    const checks = await clusterStarts();
+    const user = describedUser();
+    const command = `test target.yaml ${SHORT} -w bank --test-count 3`;
     expect([(await user.runHere(command)).exitCode, checks()]).toEqual([0, 1]);
     expect([(await user.runHere(command)).exitCode, checks()]).toEqual([0, 0]);
-    user.write('service.mjs', user.read('service.mjs').replace("'GET /counters'", "'GET /renamed'"));
+    user.write('service.mjs', user.read('service.mjs').replace("'GET /accounts'", "'GET /renamed'"));
     expect([(await user.runHere(command)).exitCode, checks()]).toEqual([254, 1]);
   });
 });

@@ -98,8 +98,9 @@ it('shows the response of a step that keeps failing', async () => {
 });
 
 it.each([true, false])('names stored logs only if there are some (check: %s)', async (check) => {
-  const set = { http: { add: 'POST /{key}/{value}', read: 'GET /{key}' }, check };
-  const { output } = await run({ ...FORMATION, leader: { request: 'GET /typo' }, clients: { set } });
+  // The check of this workload precedes the run, on a cluster whose logs are not stored.
+  const bank = { http: { transfer: 'POST /{from}/{to}/{amount}', read: 'GET /' }, check };
+  const { output } = await run({ ...FORMATION, leader: { request: 'GET /typo' }, clients: { bank } });
   expect(output).toContain('the cluster did not form');
   expect(output.includes("the nodes' logs are in")).toBe(!check);
 });

@@ -1,11 +1,10 @@
 /** Writes more values than fit on a page, and checks that a read returns them all. */
 import type { Invocation } from '../../core/history/op.ts';
+import { LONG_LIST } from '../contracts.ts';
 import { PAGING_ADVICE } from '../pages.ts';
 import { nowMs } from '../timers.ts';
 import type { Dialogue, Expectation } from './dialogue.ts';
 
-/** More elements than fit on the usual first page of a list. */
-const LONG_LIST = 130;
 /** A description with pages gets a longer list, until a read has needed a second page. */
 const LIST_LENGTH_MAX = 1040;
 /** The usual page sizes that are not multiples of ten. */

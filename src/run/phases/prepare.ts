@@ -10,7 +10,8 @@ import type { Scenario } from '../../core/scenario.ts';
 import type { RunEvidence } from '../../core/verdict/run-evidence.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { assemble, type Parts } from '../assemble.ts';
-import { type CheckRequest, withClientCheck } from '../client-check.ts';
+import { type CheckedRun, type CheckRequest, withClientCheck } from '../client-check.ts';
+import type { RunWatch } from '../client-evidence.ts';
 import { clusterSpec } from '../cluster-spec.ts';
 import type { JournalSetup, Recorder } from '../journal.ts';
 import { type LearningReports, type LearningRequest, scenarioWithResources } from '../learned-resources.ts';
@@ -36,7 +37,7 @@ export interface PrepareOptions extends LearningReports {
   onNote?(text: string): void;
   /** Receives the scenario with its resources, if it has any, before the nodes start. */
   onResources?(scenario: Scenario): Promise<void>;
-  /** The run starts again with this scenario, because a program needs the native runtime. */
+  /** The run starts again with this scenario: on the native runtime, or after the check of its client. */
   onRestart?(scenario: Scenario): void;
 }
 
@@ -58,7 +59,7 @@ export async function prepare<Outcome extends { readonly valid: Verdict; readonl
   options: PrepareOptions,
   attempt: (setup: Setup) => Promise<Outcome>,
 ): Promise<Outcome> {
-  const { plan, recorder, signal } = options;
+  const { plan, recorder } = options;
   const [outcome, backup] = await withCheckRequest(options, async (check, given) => {
     const { catalog } = check;
     const mask = maskOf(given.target.plugin, given.workload.name);
@@ -67,17 +68,25 @@ export async function prepare<Outcome extends { readonly valid: Verdict; readonl
     const learned = await scenarioWithResources(check, given);
     const parts = learned === options.scenario ? given : await assemble(learned, catalog);
     if (learned.resources !== undefined) await options.onResources?.(learned);
-    const attemptWith = (scenario: Scenario): Promise<Outcome> => {
-      if (scenario !== learned) {
-        recorder?.restart?.(scenario);
-        options.onRestart?.(scenario);
-      }
+    const restart = (scenario: Scenario): void => {
+      recorder?.restart?.(scenario);
+      options.onRestart?.(scenario);
+    };
+    const attemptWith = (scenario: Scenario, watch: RunWatch | undefined): Promise<Outcome> => {
+      if (scenario !== learned) restart(scenario);
+      const signals = [options.signal, watch?.signal].filter((each) => each !== undefined);
+      const signal = signals.length > 1 ? AbortSignal.any(signals) : signals[0];
       const userErrors = new UserErrors(parts.hasUserCode);
       const setup = { scenario, plan, catalog, parts, mask, recorder, signal, userErrors, note };
-      return userErrors.watch(() => attempt({ ...setup, checkRequest: { ...check, scenario } }));
+      const checkRequest = { ...check, scenario };
+      return userErrors.watch(() => attempt({ ...setup, onOp: watch?.onOp, checkRequest }));
     };
-    const withFallback = () => withNativeFallback({ ...check, scenario: learned }, given, attemptWith);
-    return [await withClientCheck(check, parts, withFallback), UserFileBackup.of(given, catalog)] as const;
+    const run: CheckedRun<Outcome> = {
+      make: (watch) =>
+        withNativeFallback({ ...check, scenario: learned }, given, (each) => attemptWith(each, watch)),
+      discard: () => restart(learned),
+    };
+    return [await withClientCheck(check, parts, run), UserFileBackup.of(given, catalog)] as const;
   });
   const userFileCopies = backup?.copyDirectory;
   if (userFileCopies === undefined) return outcome;
@@ -89,10 +98,10 @@ export async function withCheckRequest<T>(
   options: PrepareOptions,
   work: (check: LearningRequest, parts: Parts) => Promise<T>,
 ): Promise<T> {
-  const { catalog = new Catalog(), series, signal } = options;
+  const { catalog = new Catalog(), series } = options;
   const parts = await assemble(options.scenario, catalog);
   const mask = maskOf(parts.target.plugin, parts.workload.name);
-  const start: CheckRequest['start'] = async (scenario, calm, userErrors) =>
+  const start: CheckRequest['start'] = async (scenario, calm, userErrors, signal) =>
     calm.deployment.start({
       ...clusterSpec(scenario, calm, userErrors),
       ...(options.recorder?.dir && { runsDir: path.dirname(options.recorder.dir) }),
