@@ -11,6 +11,7 @@ export interface CpuUsage {
   readonly foreignRatio: number;
   /** The share that went to other virtual machines. */
   readonly stolenRatio: number;
+  /** Includes the time of the run's own background processes, which give way to the others. */
   readonly idleRatio: number;
 }
 
@@ -20,6 +21,7 @@ const STAT = { parent: 1, times: [11, 15], nice: 16 } as const;
 const CORE = { idle: 3, ioWait: 4, stolen: 7, count: 8 } as const;
 /** A container's process enters its cgroup only after it has started, so one look is not enough. */
 const LOOKS_MAX = 2;
+const BACKGROUND_NICE = 19;
 
 export class CpuMeter {
   readonly #containerIds: () => readonly string[];
@@ -44,9 +46,13 @@ export class CpuMeter {
     const ticks = this.#coreTicks().map((value, field) => growth(`cores ${field}`, value));
     const ownNice = this.#stat(`${process.pid}`)[STAT.nice] ?? 0;
     let ownTicks = 0;
+    let backgroundTicks = 0;
     let longestWaitNs = 0;
     for (const pid of this.#ownPids()) {
-      ownTicks += growth(pid, sum(this.#stat(pid).slice(...STAT.times)));
+      const stat = this.#stat(pid);
+      const usedTicks = growth(pid, sum(stat.slice(...STAT.times)));
+      ownTicks += usedTicks;
+      if (stat[STAT.nice] === BACKGROUND_NICE && ownNice < BACKGROUND_NICE) backgroundTicks += usedTicks;
       for (const thread of this.#ids(`${pid}/task`).map((id) => `${pid}/task/${id}`)) {
         const waitNs = growth(thread, Number(this.#text(`${thread}/schedstat`).split(' ')[1] ?? 0));
         // A background thread has asked to wait, and does so on any busy core.
@@ -60,7 +66,7 @@ export class CpuMeter {
       longestWaitNs,
       foreignRatio: Math.max(0, total - idleTicks - ownTicks) / total,
       stolenRatio: ticks[CORE.stolen]! / total,
-      idleRatio: idleTicks / total,
+      idleRatio: (idleTicks + backgroundTicks) / total,
     };
   }
 

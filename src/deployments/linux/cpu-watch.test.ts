@@ -89,3 +89,19 @@ it.each([
   watch.stop();
   expect(watch.starved).toEqual(spans);
 });
+
+it.each([
+  [19, 0.5],
+  [0, 0],
+])(
+  'if a process of the run with nice %i uses one of two busy cores, %d of the time is idle',
+  (nice, idleRatio) => {
+    const root = mkdtempSync(path.join(tmpdir(), 'proc-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    mkdirSync(path.join(root, `${NODE}`));
+    writeFileSync(path.join(root, 'stat'), 'cpu0 100 0 0 0 0 0 0 0\ncpu1 100 0 0 0 0 0 0 0\n');
+    const stat = `${NODE} (a) R ${process.pid} 0 0 0 0 0 0 0 0 0 100 0 0 0 20 ${nice} 1`;
+    writeFileSync(path.join(root, `${NODE}/stat`), stat);
+    expect(new CpuMeter(() => [], root).measure()).toMatchObject({ idleRatio, foreignRatio: 0.5 });
+  },
+);
