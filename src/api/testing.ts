@@ -55,6 +55,8 @@ export interface TestedSeeds extends Omit<Tested, 'seed'> {
   readonly budgetS?: number;
   /** Default: `guided`. `random`: independent seeds, with faults at random times. */
   readonly search?: 'guided' | 'random';
+  /** False: a real soak with `budgetS` does not search the simulator for failures to try. */
+  readonly scout?: boolean;
 }
 
 /**
@@ -95,12 +97,14 @@ export async function soak({
   seeds = budgetS === undefined ? SEEDS : Infinity,
   firstSeed = 0,
   search,
+  scout: scouts = true,
   ...tested
 }: TestedSeeds): Promise<TestOutcome> {
   if (!(seeds >= 1)) throw new BadInputError('bad-option', `seeds must be at least 1, not ${seeds}`);
   if (budgetS !== undefined && !(budgetS > 0))
     throw new BadInputError('bad-option', `budgetS must be above 0, not ${budgetS}`);
-  return execute(tested, { open: 'sampled', search, firstSeed, seeds, budgetMs: budgetS && budgetS * 1000 });
+  const budgetMs = budgetS && budgetS * 1000;
+  return execute(tested, { open: 'sampled', search, firstSeed, seeds, budgetMs, scouts });
 }
 
 /** Options of `checkFix`. */
@@ -136,7 +140,7 @@ export async function checkFix(
 
 async function execute(
   { target, bug = null, runsDir = RUNS_DIR, signal, ...options }: Tested,
-  range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds' | 'budgetMs'>,
+  range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds' | 'budgetMs' | 'scouts'>,
 ): Promise<TestOutcome> {
   const input = { ...options, target: nameOf(target), bug: bug === null ? null : nameOf(bug) };
   const recording = { runsDir, report: isSimulated({ on: input.on ?? DEFAULTS.on }) };

@@ -165,6 +165,7 @@ const soak: CommandSpec = {
         short: 'k',
         doc: 'Continue after an invalid seed, to count the failures',
       },
+      'no-scout': { doc: 'In a real soak with --budget, do not search the simulator for failures to try' },
     },
     'Scenario:': sampled(
       without(TARGET_OPTIONS, 'seed', 'branch', 'earlier-recovery', 'rounds', 'prepare-for'),

@@ -18,6 +18,7 @@ import type { ScenarioInput } from '../run/resolve.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { effectiveFaultCount } from '../views/coverage.ts';
 import type { RunFaultTime } from '../views/fault-time.ts';
+import { scoutWarnings } from '../views/scout.ts';
 import {
   type RecordedRun,
   type SeedResult,
@@ -33,6 +34,7 @@ import { soakFaultTime } from './coverage/fault-time.ts';
 import { localBurstCommand, servedWithThreads } from './local-burst.ts';
 import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
+import { Scout } from './scout/scout.ts';
 import { failoverSeeds } from './search/failover-seeds.ts';
 import { areOpen } from './search/open-options.ts';
 import { realDeployment } from './search/real-deployment.ts';
@@ -78,6 +80,8 @@ export interface SoakRequest {
   readonly workers?: number | undefined;
   /** Continue after an invalid seed. */
   readonly keepGoing: boolean;
+  /** Search the simulator for seeds to run. Only for a guided real soak that its budget alone limits. */
+  readonly scouts?: boolean;
   /** The file names of the native programs whose functions are watched. Default: the user's own programs. */
   readonly functionsOf?: readonly string[] | undefined;
   readonly recording: Recording;
@@ -126,8 +130,11 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const deadline = budget?.signal();
   const timer = budget && real && new SeedTimer(budget);
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
-  const jobs =
+  const ownJobs =
     search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
+  const mayScout = request.scouts && real && isGuided && seeds === Infinity;
+  const scout = mayScout && budget ? await Scout.start(request, budget, context) : undefined;
+  const jobs = scout?.withLeads(ownJobs) ?? ownJobs;
   const unfinished = new Map<number, RunningSeed>();
   const noteRuntimes = (scenario: Scenario): void =>
     noteFallbacks(scenario, catalog, (text) => observer.note(`faultline: ${text}`));
@@ -159,6 +166,9 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
       },
       onOutcome(outcome, job) {
         unfinished.delete(seedOf(job.spec));
+        const isLead = scout?.isLead(job) === true;
+        // The scout does not know what the machines have turned out to lack.
+        if ('error' in outcome && isLead && lackingCapabilities(outcome.error).length > 0) return false;
         if ('error' in outcome && drawsFaults && search?.replace(job, lackingCapabilities(outcome.error))) {
           observer.note(`faultline: the soak continues without some faults: ${messageOf(outcome.error)}`);
           return false;
@@ -171,7 +181,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
           );
           return false;
         }
-        if (!opening.includes(job.spec)) search?.add(job, outcome);
+        if (!opening.includes(job.spec) && !isLead) search?.add(job, outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
         const recipe = result.rounds?.at(-1)?.recipe ?? recipeName(job.spec);
@@ -189,7 +199,10 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
       },
     },
     context,
-  ).finally(() => tracker?.end());
+  ).finally(() => {
+    scout?.stop();
+    tracker?.end();
+  });
   if (overlaps) {
     // The failure that has ended the soak stays ahead of those whose runs it has cut short.
     const cancelled = request.keepGoing ? [] : results.filter(({ valid }) => valid === false).slice(1);
@@ -200,6 +213,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);
   const invalid = firstInvalid();
   const searched = search?.finalSummary();
+  const scouted = scout?.summary(results);
   for (const { error } of errors) {
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);
@@ -230,6 +244,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     coverage: coverage.summary,
     ...(faultTime && { faultTime }),
     ...(searched && { search: searched }),
+    ...(scouted && { scout: scouted }),
     summary: summarizeSeeds({
       valid: verdict.valid,
       seeds: results,
@@ -239,7 +254,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
       }),
       drawsFaults,
       search: searched || undefined,
-      others: droppedLinkWarnings(dropped, counted),
+      others: [...droppedLinkWarnings(dropped, counted), ...scoutWarnings(scouted, subject.on)],
     }),
     drawsFaults,
     wallMs: Math.round(performance.now() - startMs),

@@ -105,6 +105,7 @@ function effortLines(soak: SoakResult, isVerbose: boolean): string[] {
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
     labelled('time', `${time} (${speed({ ownMs, wallMs })})`),
+    ...scoutLines(soak),
     ...threadLines(soak),
     ...(isVerbose
       ? []
@@ -119,6 +120,17 @@ function faultTimeLines({ faultTime }: SoakResult, isVerbose: boolean): string[]
   const [under, served] = [underFaultsRatio, servedRatio].map((ratio) => `${Math.round(100 * ratio)} %`);
   const text = `${under} of the time after the first boot; the system served for ${served} of that`;
   return [labelled('under faults', text), ...delayLines(faultTime)];
+}
+
+function scoutLines({ scout }: SoakResult): string[] {
+  if (scout === undefined) return [];
+  const { seeds, failures } = scout;
+  const recurred = failures.filter(({ hasRecurred }) => hasRecurred).length;
+  const found =
+    failures.length === 0
+      ? 'no failure'
+      : `${plural(failures.length, 'kind')} of failure, of which ${grouped(recurred)} recurred`;
+  return [labelled('scout', `${plural(seeds, 'simulated seed')} with ${found}`)];
 }
 
 function threadLines({ localBurst }: SoakResult): string[] {
@@ -214,6 +226,7 @@ export function soakJson(soak: SoakResult): JsonObject {
     ...(soak.faultTime && { faultTime: soak.faultTime }),
     recipes: soak.search?.recipes ?? [],
     ...(soak.search?.omitted && { omittedRecipes: soak.search.omitted }),
+    ...(soak.scout && { scout: soak.scout }),
     seeds: results.map(seedJson),
   };
 }

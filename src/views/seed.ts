@@ -15,6 +15,7 @@ import type { Warned } from '../core/warnings/warning.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { RunFaultTime, SoakFaultTime } from './fault-time.ts';
 import type { Metrics } from './metrics.ts';
+import type { ScoutSummary } from './scout.ts';
 import type { SearchSummary } from './search.ts';
 import type { UnfinishedSeed } from './seed-status.ts';
 import type { SeedsSummary } from './seeds-summary.ts';
@@ -211,6 +212,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly faultTime?: SoakFaultTime;
   /** Set for a guided soak. */
   readonly search?: SearchSummary;
+  /** Set for a real soak for which the simulator has scouted. */
+  readonly scout?: ScoutSummary;
   /** After a valid simulated soak of a program with threads: the command for a burst on `local`. */
   readonly localBurst?: string;
   /** The soak chose the nemeses itself, because the user named none and gave no schedule. */

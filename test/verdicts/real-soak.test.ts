@@ -26,6 +26,7 @@ import { Painter } from '../../src/text/painter.ts';
 import { runJson } from '../../src/text/run-json.ts';
 import { searchLines } from '../../src/text/search.ts';
 import { soakJson, soakLines } from '../../src/text/soak.ts';
+import { ManualClock } from '../inline-workers.ts';
 
 /** Each deployment keeps its capabilities. `alter` may change each cluster. */
 function posingCatalog(alter = (_cluster) => {}) {
@@ -428,4 +429,72 @@ it('every summary says for how long faults were withheld', async () => {
   const text = `faults were withheld for ${(withheldMs / 1000).toFixed(1)} s`;
   expect(soakLines(soaked, new Painter(false), false).join('\n')).toContain(text);
   expect(JSON.stringify(provenanceFacts(stored.result))).toContain(text);
+});
+
+describe('the scout', () => {
+  const anomaly = {
+    checker: 'linearizable',
+    type: 'nonlinearizable',
+    message: 'stale',
+    reproduce: 'COMMAND',
+  };
+  const LEAD = 1_000_000;
+
+  /** The scout has one lead at once. Each real seed takes 20 s of a budget of a minute. */
+  async function scoutedSoak({ leadFails = false, dies = false, ...more } = {}) {
+    const scenario = await resolveScenario({ ...RAFT, seed: LEAD });
+    const lead = { id: LEAD, scenario, anomalies: [anomaly], runCount: 1, failedSeeds: [LEAD] };
+    const workers = new Set();
+    const start = (_module, { onMessage, onExit }) => {
+      const report = () => onMessage({ kind: 'interim', result: { seeds: 7, lead } });
+      const worker = {
+        send: () => (dies ? onExit('SIGSEGV') : report()),
+        kill: () => workers.delete(worker),
+      };
+      queueMicrotask(() => onMessage({ kind: 'ready' }));
+      return dies ? worker : workers.add(worker) && worker;
+    };
+    const clock = new ManualClock();
+    const catalog = posingCatalog((cluster) => {
+      const isLead = clock.nowMs() === 20_000;
+      clock.advance(20_000);
+      if (isLead && leadFails) intercepted(({ f }) => f === 'read' && { type: 'ok', value: 99 })(cluster);
+    });
+    const notes = [];
+    const quiet = quietContext(undefined, (note) => notes.push(note));
+    const context = { ...quiet, catalog, clock, launcher: { workersMax: 1, start } };
+    const request = { input: RAFT, open: 'sampled', firstSeed: 0, seeds: Infinity, budgetMs: 60_000 };
+    const options = { workers: 1, scouts: true, ...more };
+    const soaked = await inRunsDir((runsDir) =>
+      soak({ ...request, ...options, recording: { runsDir, report: false } }, context),
+    );
+    expect(workers.size).toBe(0);
+    return { ...soaked, notes, seeds: soaked.results.map(({ seed }) => seed) };
+  }
+
+  it('a lead that fails on the real deployment decides the verdict', async () => {
+    const { valid, seeds, scout, results } = await scoutedSoak({ leadFails: true });
+    expect([valid, seeds, scout.failures[0].hasRecurred]).toEqual([false, [0, LEAD], true]);
+    expect(results[1].reproduce).toContain('--on docker');
+  });
+
+  it('a simulated failure that does not recur is a warning with its command', async () => {
+    const soaked = await scoutedSoak();
+    expect([soaked.valid, soaked.seeds]).toEqual([true, [0, LEAD, 1]]);
+    expect(soakJson(soaked).scout).toEqual({
+      seeds: 7,
+      failures: [{ ...anomaly, realSeeds: [LEAD], hasRecurred: false }],
+    });
+    expect(soakLines(soaked, new Painter(false)).join('\n')).toMatch(
+      /did not recur in 1 seed on docker.*COMMAND/,
+    );
+  });
+
+  it.each([{ scouts: false }, { seeds: 3 }, { search: 'random' }, { dies: true }])(
+    'with %j, the soak runs only its own seeds, and says nothing of a scout',
+    async (options) => {
+      const { valid, seeds, scout, notes } = await scoutedSoak(options);
+      expect([valid, seeds, scout, notes]).toEqual([true, [0, 1, 2], undefined, []]);
+    },
+  );
 });

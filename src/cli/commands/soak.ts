@@ -35,6 +35,7 @@ export const soak: Command = async (options, session) => {
       firstSeed: options.whole('first-seed', 0) ?? 0,
       workers: options.whole('jobs', 1, JOBS_MAX),
       keepGoing: options.flag('keep-going'),
+      scouts: !options.flag('no-scout'),
       functionsOf: options
         .list('functions-of')
         ?.flatMap((name) => (name === 'none' ? [] : path.basename(name))),

@@ -31,6 +31,13 @@ export const SEARCH_WARNINGS = {
     text: ({ recipes }: { recipes: readonly string[] }) =>
       `the soak ended before it had tried these recipes: ${recipes.join(', ')}; run more seeds`,
   },
+  'simulated-failure': {
+    text: (data: About & { reason: string; on: string; attempts: number; command: string }) =>
+      (data.attempts === 0
+        ? `the soak ended before it had tried a simulated failure on ${data.on}`
+        : `a simulated failure did not recur in ${counted(data.attempts, 'seed')} on ${data.on}`) +
+      ` (${data.reason}); to reproduce it in the simulator: ${data.command}`,
+  },
   'acknowledgement-lapsed': {
     text: ({ subject, isFixed }: About & { isFixed: boolean }) =>
       isFixed

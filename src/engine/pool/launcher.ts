@@ -1,5 +1,7 @@
 /** How a `WorkerPool` starts its workers. Commands fork them, and tests run them inline. */
 import { fork } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { killWorker } from './killed-workers.ts';
@@ -30,20 +32,35 @@ export interface WorkerLauncher {
 export const CHILD_PROCESSES: WorkerLauncher = childProcesses('own');
 /** These workers start more slowly. Node loads their modules, so its hooks can change a bundled target. */
 export const HOOKABLE_PROCESSES: WorkerLauncher = childProcesses('node');
+/** These workers have the lowest CPU priority, and print nothing. */
+export const BACKGROUND_PROCESSES: WorkerLauncher = childProcesses('own', true);
 
-function childProcesses(loader: 'own' | 'node'): WorkerLauncher {
+function childProcesses(loader: 'own' | 'node', isBackground = false): WorkerLauncher {
   return {
     workersMax: Number.POSITIVE_INFINITY,
     start(module, { onMessage, onExit }) {
       // What a user's module prints goes to standard error, and stays out of the result.
+      const output = isBackground ? 'ignore' : 2;
       const child = fork(MAIN, [module, loader], {
-        stdio: ['ignore', 2, 2, 'ipc'],
+        stdio: ['ignore', output, output, 'ipc'],
         execArgv: workerExecArgv(),
       });
+      if (isBackground && child.pid !== undefined) lowerPriority(child.pid);
       child.on('message', onMessage);
       child.on('error', (error) => onExit(error.message));
       child.on('exit', (code, signal) => onExit(signal ?? `exit code ${code}`));
       return { send: (message) => child.send(message), kill: () => killWorker(child) };
     },
   };
+}
+
+/** On Linux each thread has a priority of its own, which a new thread inherits. */
+function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, constants.priority.PRIORITY_LOW);
+    const threads = existsSync(`/proc/${pid}/task`) ? readdirSync(`/proc/${pid}/task`) : [];
+    for (const thread of threads) setPriority(Number(thread), constants.priority.PRIORITY_LOW);
+  } catch {
+    // The worker has exited already, which its listener reports.
+  }
 }

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import { LeadQueue } from './lead-queue.ts';
+
+const LOST = { checker: 'set', type: 'lost' };
+
+function queueOf(...leads) {
+  const queue = new LeadQueue();
+  for (const [failedSeeds, runCount, id = failedSeeds[0]] of leads)
+    queue.update({ id, failedSeeds, runCount, anomalies: [LOST], scenario: { timeLimitS: 12 } });
+  return queue;
+}
+
+function takeAll(queue) {
+  const seeds = [];
+  for (let lead = queue.take(60); lead !== undefined; lead = queue.take(60)) seeds.push(lead.seed);
+  return seeds;
+}
+
+it("prefers the lead that fails most often, and leaves seeds to the soak's own search", () => {
+  const queue = queueOf([[10], 1], [[20, 21, 22, 23], 4]);
+  expect(takeAll(queue)).toEqual([20, 21]);
+  queue.addOwnSeed();
+  expect(takeAll(queue)).toEqual([10]);
+});
+
+it('tries a violated invariant once', () => {
+  expect(takeAll(queueOf([[], 1, 10]))).toEqual([10]);
+});
+
+it('ends a running seed only for a lead that has recurred, and that fits into the budget', () => {
+  const [once, twice] = [queueOf([[10], 1]), queueOf([[10, 11], 2])];
+  expect([once.hasUrgentLead(60), twice.hasUrgentLead(60), twice.hasUrgentLead(11)]).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  twice.take(60);
+  expect(twice.hasUrgentLead(60)).toBe(false);
+});
+
+it.each([
+  ['its real seed passes', { seed: 10, valid: true, anomalies: [] }, [10], false],
+  [
+    'its real seed fails in any way',
+    { seed: 10, valid: false, anomalies: [{ checker: 'other' }] },
+    [10],
+    true,
+  ],
+  ['another seed fails in the same way', { seed: 0, valid: false, anomalies: [LOST] }, [], true],
+  [
+    'another seed fails in another way',
+    { seed: 0, valid: false, anomalies: [{ checker: 'other' }] },
+    [],
+    false,
+  ],
+])('reports a kind of anomaly once if %s', (_, result, realSeeds, hasRecurred) => {
+  const queue = queueOf([[10, 11], 2], [[20], 1]);
+  queue.take(60);
+  expect(queue.failures([result])).toEqual([{ ...LOST, realSeeds, hasRecurred }]);
+});

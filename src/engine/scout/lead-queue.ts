@@ -1,0 +1,84 @@
+/** Decides which lead a real soak follows next, and records what became of each. */
+import type { Scenario } from '../../core/scenario.ts';
+import type { ScoutedFailure } from '../../views/scout.ts';
+import type { SeedResult } from '../../views/seed.ts';
+import { failureRate, type Lead, type SimulatedAnomaly } from './lead.ts';
+
+/** Each real attempt of a lead makes another one less promising by this factor. */
+const ATTEMPT_DISCOUNT = 0.6;
+/** A lead that has only violated an invariant is worth one attempt. */
+const PRIORITY_MIN = 0.15;
+/** From this priority on, a lead is worth ending a seed of the soak early. */
+const URGENT_PRIORITY = 0.4;
+/** The leads get this many more seeds than the soak's own search, since the simulator may be wrong. */
+const HEAD_START = 2;
+
+export class LeadQueue {
+  readonly #leads = new Map<number, Lead>();
+  /** The lead of each real seed that has followed one. */
+  readonly #attempts = new Map<number, number>();
+  #ownSeedCount = 0;
+
+  update(lead: Lead): void {
+    this.#leads.set(lead.id, lead);
+  }
+
+  /** The soak has started a seed of its own search. */
+  addOwnSeed(): void {
+    this.#ownSeedCount++;
+  }
+
+  hasUrgentLead(leftS: number): boolean {
+    const lead = this.#due(leftS);
+    return lead !== undefined && this.#priority(lead) >= URGENT_PRIORITY;
+  }
+
+  /** The scenario to run next, with a seed that has failed in the simulator. */
+  take(leftS: number): Scenario | undefined {
+    const lead = this.#due(leftS);
+    if (lead === undefined) return undefined;
+    const seed = this.#unusedSeed(lead)!;
+    this.#attempts.set(seed, lead.id);
+    return { ...lead.scenario, seed };
+  }
+
+  /** One entry for each kind of anomaly. `results` are those of the real seeds that count. */
+  failures(results: readonly Pick<SeedResult, 'seed' | 'valid' | 'anomalies'>[]): ScoutedFailure[] {
+    const leads = [...this.#leads.values()];
+    const all = leads.flatMap(({ anomalies }) => anomalies);
+    const kinds = all.filter((each, index) => all.findIndex((other) => isSameKind(each, other)) === index);
+    return kinds.map((kind) => {
+      const isLike = (other: AnomalyKind): boolean => isSameKind(kind, other);
+      const ids = leads.filter(({ anomalies }) => anomalies.some(isLike)).map(({ id }) => id);
+      const attempts = results.filter(({ seed }) => ids.some((id) => id === this.#attempts.get(seed)));
+      const hasRecurred = results.some(
+        (each) => each.valid === false && (attempts.includes(each) || each.anomalies.some(isLike)),
+      );
+      return { ...kind, realSeeds: attempts.map(({ seed }) => seed), hasRecurred };
+    });
+  }
+
+  #due(leftS: number): Lead | undefined {
+    if (this.#attempts.size >= this.#ownSeedCount + HEAD_START) return undefined;
+    return [...this.#leads.values()]
+      .filter((lead) => lead.scenario.timeLimitS <= leftS && this.#unusedSeed(lead) !== undefined)
+      .filter((lead) => this.#priority(lead) >= PRIORITY_MIN)
+      .sort((a, b) => this.#priority(b) - this.#priority(a))[0];
+  }
+
+  #priority(lead: Lead): number {
+    const attempts = [...this.#attempts.values()].filter((id) => id === lead.id).length;
+    return Math.max(failureRate(lead), PRIORITY_MIN) * ATTEMPT_DISCOUNT ** attempts;
+  }
+
+  /** The soak knows a run by its seed, so no seed runs twice. */
+  #unusedSeed({ failedSeeds, id }: Lead): number | undefined {
+    return [...failedSeeds, id].find((seed) => !this.#attempts.has(seed));
+  }
+}
+
+type AnomalyKind = Pick<SimulatedAnomaly, 'checker' | 'type'>;
+
+function isSameKind(a: AnomalyKind, b: AnomalyKind): boolean {
+  return a.checker === b.checker && a.type === b.type;
+}
