@@ -5,6 +5,9 @@
  * `FAULTLINE_SALT` draws other bugs, `FAULTLINE_ROWS` is a regular expression that selects rows, and
  * `FAULTLINE_BASELINE` is another built checkout, which soaks the same bugs. Results are cached for each
  * build, together with the runs of each soak that has not ended as it should.
+ *
+ * `FAULTLINE_BUDGET` has the seconds for each bug. With `FAULTLINE_SCOUT=off` its soak has `--no-scout`, and
+ * with `both` it has one soak of each kind.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,6 +15,7 @@ import path from 'node:path';
 import { Catalog } from '../../src/catalog.ts';
 import { EXIT } from '../../src/core/verdict/verdict.ts';
 import docker from '../../src/deployments/docker.ts';
+import type { ScoutSummary } from '../../src/views/scout.ts';
 import { PROJECT } from '../paths.ts';
 import { drawnBugs } from './docker-bugs/draw.ts';
 import { type ReportedAnomaly, showsBug } from './docker-bugs/finding.ts';
@@ -20,7 +24,7 @@ import { runMetered } from './shared/metered-command.ts';
 import { selected } from './shared/parts.ts';
 import { cached, summaryOf } from './shared/resumable.ts';
 
-const BUDGETS_S = { bug: 120, correct: 600 } as const;
+const BUDGETS_S = { bug: Number(process.env.FAULTLINE_BUDGET ?? 120), correct: 600 } as const;
 const SALT = process.env.FAULTLINE_SALT ?? '';
 const RESULTS = 'docker-bugs';
 
@@ -30,12 +34,28 @@ interface Subject {
   readonly caughtBy?: string;
 }
 
+/** A built checkout, and how it soaks. */
+interface Contender {
+  readonly root: string;
+  readonly flags?: readonly string[];
+}
+
+const SCOUTED = { bugs: { root: PROJECT } } as const;
+const UNSCOUTED = { unscouted: { root: PROJECT, flags: ['--no-scout'] } } as const;
+const SCOUTING: Readonly<Record<string, Record<string, Contender>>> = {
+  on: SCOUTED,
+  off: UNSCOUTED,
+  both: { ...SCOUTED, ...UNSCOUTED },
+};
+
 /** The fields of `soak --json` that are read here. A command that is rejected has only `error`. */
 interface SoakOutput {
   readonly reasons?: readonly string[];
   readonly anomalies?: readonly ReportedAnomaly[];
   readonly error?: { readonly code: string; readonly message: string };
   readonly totals?: { readonly seeds: number };
+  readonly seed?: number;
+  readonly scout?: ScoutSummary;
 }
 
 interface Measurement {
@@ -55,18 +75,23 @@ async function warmUp(root: string, cwd: string): Promise<void> {
   warmedRoots.add(root);
 }
 
-async function measureSoak(subject: Subject, root: string, cwd: string): Promise<Measurement> {
+function budgetSOf({ bug }: Subject): number {
+  return bug === undefined ? BUDGETS_S.correct : BUDGETS_S.bug;
+}
+
+async function measureSoak(subject: Subject, contender: Contender, cwd: string): Promise<Measurement> {
+  const { root, flags = [] } = contender;
   const { system, bug, caughtBy = '' } = subject;
   mkdirSync(cwd, { recursive: true });
   await warmUp(root, cwd);
-  const budgetS = bug === undefined ? BUDGETS_S.correct : BUDGETS_S.bug;
+  const budgetS = budgetSOf(subject);
   const planted = bug === undefined ? [] : ['--bug', bug];
   const args = ['soak', system, ...planted, '--on', 'docker', '--budget', String(budgetS), '--json'];
   const startMs = performance.now();
-  const { exitCode, stdout, all } = await runMetered({ root, cwd }, args);
+  const { exitCode, stdout, all } = await runMetered({ root, cwd }, [...args, ...flags]);
   const wallS = (performance.now() - startMs) / 1000;
   writeFileSync(path.join(cwd, 'output.txt'), all);
-  const { reasons = [], anomalies = [], error, totals } = JSON.parse(stdout) as SoakOutput;
+  const { reasons = [], anomalies = [], error, totals, seed, scout } = JSON.parse(stdout) as SoakOutput;
   // A lost engine says nothing about the build, so it must not be cached as a miss.
   if (error !== undefined) await checkEngine();
   const isOtherFailure = exitCode === EXIT.invalid && !showsBug(anomalies, caughtBy);
@@ -74,12 +99,14 @@ async function measureSoak(subject: Subject, root: string, cwd: string): Promise
   const isFound = exitCode === EXIT.invalid && !isOtherFailure && wallS <= budgetS;
   const isExpected = bug === undefined ? exitCode === EXIT.valid : isFound;
   if (isExpected) rmSync(cwd, { recursive: true });
+  const isByLead = isFound && scout?.failures.some(({ realSeeds }) => realSeeds.includes(seed!)) === true;
   const figures = {
     [bug === undefined ? 'isValid' : 'isFound']: Number(isExpected),
-    ...(bug !== undefined && { isOtherFailure: Number(isOtherFailure) }),
+    ...(bug !== undefined && { isByLead: Number(isByLead), isOtherFailure: Number(isOtherFailure) }),
     isError: Number(error !== undefined),
     wallS,
     seeds: totals?.seeds ?? 0,
+    simulatedSeeds: scout?.seeds ?? 0,
   };
   const reason = error?.message ?? reasons[0] ?? 'valid';
   return { figures, reason: isExpected ? reason : `${reason}; see ${cwd}` };
@@ -95,16 +122,21 @@ function buildDigest(root: string): string {
   return createHash('sha256').update(stamp).digest('hex').slice(0, 16);
 }
 
-/** `roots` has the builds by label. They take turns, so that a change in the load affects them alike. */
-async function soakRows(subjects: readonly Subject[], roots: Record<string, string>): Promise<Row[]> {
-  const tables = Object.entries(roots).map(([label, root]) => ({ label, root, rows: [] as Row[] }));
+/** The contenders, by label, take turns, so that a change in the load affects them alike. */
+async function soakRows(subjects: readonly Subject[], contenders: Record<string, Contender>): Promise<Row[]> {
+  const tables = Object.entries(contenders).map(([label, contender]) => ({
+    label,
+    contender,
+    rows: [] as Row[],
+  }));
   for (const subject of subjects) {
     const what = `${subject.system} ${subject.bug ?? 'correct'}`;
     if (!new RegExp(process.env.FAULTLINE_ROWS ?? '').test(what)) continue;
-    for (const { label, root, rows } of tables) {
-      const name = `${RESULTS}/${what.replace(' ', '-')}-${buildDigest(root)}`;
+    for (const { label, contender, rows } of tables) {
+      const options = `${budgetSOf(subject)}s${contender.flags?.join('') ?? ''}`;
+      const name = `${RESULTS}/${what.replace(' ', '-')}-${options}-${buildDigest(contender.root)}`;
       const cwd = path.join(PROJECT, '.cache', name);
-      const { figures, reason } = await cached(name, () => measureSoak(subject, root, cwd));
+      const { figures, reason } = await cached(name, () => measureSoak(subject, contender, cwd));
       const row = { what: `${label}: ${what}`, figures };
       console.error(JSON.stringify({ ...row, reason }));
       rows.push(row);
@@ -118,11 +150,16 @@ const bench: Bench = {
   async measure() {
     const catalog = new Catalog();
     const baseline = process.env.FAULTLINE_BASELINE;
-    const roots = { bugs: PROJECT, ...(baseline !== undefined && { baseline: path.resolve(baseline) }) };
+    const own = SCOUTING[process.env.FAULTLINE_SCOUT ?? 'on'];
+    if (own === undefined) throw new Error('FAULTLINE_SCOUT must be on, off or both');
+    const contenders = {
+      ...own,
+      ...(baseline !== undefined && { baseline: { root: path.resolve(baseline) } }),
+    };
     const systems = catalog.names('target').map((system) => ({ system }));
     const parts = selected({
-      bugs: async () => soakRows(await drawnBugs(SALT, catalog), roots),
-      correct: () => soakRows(systems, { systems: PROJECT }),
+      bugs: async () => soakRows(await drawnBugs(SALT, catalog), contenders),
+      correct: () => soakRows(systems, { systems: { root: PROJECT } }),
     });
     await checkEngine();
     const rows: Row[] = [];
