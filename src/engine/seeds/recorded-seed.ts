@@ -22,11 +22,13 @@ import { excusedByWarmUp, explainingWarmUpMs } from './warm-up-control.ts';
 export interface RecordedSeedOptions extends Recording {
   readonly position: Position | undefined;
   readonly timer?: SeedTimer | undefined;
+  /** False ends the seed before its next round. */
+  readonly mayBeginRound?: (() => boolean) | undefined;
 }
 
 export async function runRecorded(
   spec: SeedSpec,
-  { timer, ...options }: RecordedSeedOptions,
+  { timer, mayBeginRound = () => true, ...options }: RecordedSeedOptions,
   context: Context,
 ): Promise<{ readonly result: SeedResult; readonly run: RecordedRun; readonly isDropped?: true }> {
   const { catalog, observer, signal } = context;
@@ -42,7 +44,7 @@ export async function runRecorded(
   const onExtend = (soFar: RunOutcome): void => {
     if (soFar.valid === false) provisional = unconfirmed(soFar, deciding);
   };
-  const first = { ...request, longerRecoveries: longer, endsAtFailure: true, onExtend };
+  const first = { ...request, longerRecoveries: longer, endsAtFailure: true, onExtend, mayBeginRound };
   const { seed, isCurable, isFinal, isDropped, failed, ...run } = await budgetedRun(first, timer, context);
   if (isDropped) return { result: seed, run, isDropped };
   const taken: Step[] = [];

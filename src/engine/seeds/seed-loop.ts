@@ -47,6 +47,8 @@ export interface SeedJob extends UnrecordedSeed {
   readonly position?: Position;
   /** The check of the seed's resources, which the main process has made for a worker. */
   readonly check?: SharedCheck;
+  /** Only for a recorded seed. False ends it before its next round. */
+  readonly mayBeginRound?: () => boolean;
 }
 
 export interface SeedSuccess {
@@ -167,9 +169,9 @@ function runOverlapping<Job extends SeedJob>(
   context: Context,
 ): Promise<void> {
   const { clock, catalog } = context;
-  const run = ({ spec, position }: Job, own: Context): Promise<SeedOutcome> => {
+  const run = ({ spec, position, mayBeginRound }: Job, own: Context): Promise<SeedOutcome> => {
     const startMs = clock.nowMs();
-    return runRecorded(spec, { ...recording, position, timer: loop.timer }, own).then(
+    return runRecorded(spec, { ...recording, position, mayBeginRound, timer: loop.timer }, own).then(
       (outcome) => ({ ...outcome, wallMs: clock.nowMs() - startMs }),
       (error: unknown) => seedError(error, spec, catalog),
     );
@@ -185,14 +187,14 @@ async function runHere(
   onProvisional: (provisional: Provisional) => void,
   context: Context,
 ): Promise<UntimedOutcome> {
-  const { spec, position } = job;
+  const { spec, position, mayBeginRound } = job;
   const { catalog, signal } = context;
   try {
     if (recording === null) {
       await checkForSeed(spec, context);
       return await runWatched(job, { catalog, signal, onProvisional });
     }
-    return await runRecorded(spec, { ...recording, position }, context);
+    return await runRecorded(spec, { ...recording, position, mayBeginRound }, context);
   } catch (error) {
     return seedError(error, spec, catalog);
   }
