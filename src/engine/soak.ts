@@ -132,8 +132,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const ownJobs =
     search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
-  const mayScout = request.scouts && real && isGuided && seeds === Infinity;
-  const scout = mayScout && budget ? await Scout.start(request, budget, context) : undefined;
+  const mayScout = request.scouts && isGuided && seeds === Infinity;
+  const scout = mayScout && timer ? await Scout.start({ ...request, budget, timer }, context) : undefined;
   const jobs = scout?.withLeads(ownJobs) ?? ownJobs;
   const unfinished = new Map<number, RunningSeed>();
   const noteRuntimes = (scenario: Scenario): void =>

@@ -441,9 +441,9 @@ describe('the scout', () => {
   const LEAD = 1_000_000;
 
   /** The scout has one lead at once. Each real seed takes 20 s of a budget of a minute. */
-  async function scoutedSoak({ leadFails = false, dies = false, ...more } = {}) {
+  async function scoutedSoak({ leadFails = false, dies = false, failedSeeds = [LEAD], ...more } = {}) {
     const scenario = await resolveScenario({ ...RAFT, seed: LEAD });
-    const lead = { id: LEAD, scenario, anomalies: [anomaly], runCount: 1, failedSeeds: [LEAD] };
+    const lead = { id: LEAD, scenario, anomalies: [anomaly], runCount: failedSeeds.length, failedSeeds };
     const workers = new Set();
     const start = (_module, { onMessage, onExit }) => {
       const report = () => onMessage({ kind: 'interim', result: { seeds: 7, lead } });
@@ -488,6 +488,16 @@ describe('the scout', () => {
     expect(soakLines(soaked, new Painter(false)).join('\n')).toMatch(
       /did not recur in 1 seed on docker.*COMMAND/,
     );
+  });
+
+  it('a seed ends after its round for a reliable lead, which is then repeated in rounds', async () => {
+    const { timeLimitS: _, ...input } = RAFT;
+    const { results } = await scoutedSoak({ input, roundsPerSeed: 2, failedSeeds: [LEAD, LEAD + 1] });
+    const rounds = results.slice(0, 2).map(({ seed, scenario }) => [seed, scenario.rounds.length]);
+    expect(rounds).toEqual([
+      [0, 1],
+      [LEAD, 2],
+    ]);
   });
 
   it.each([{ scouts: false }, { seeds: 3 }, { search: 'random' }, { dies: true }])(

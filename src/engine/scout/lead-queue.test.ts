@@ -29,13 +29,18 @@ it('tries a violated invariant once', () => {
 
 it('ends a running seed only for a lead that has recurred, and that fits into the budget', () => {
   const [once, twice] = [queueOf([[10], 1]), queueOf([[10, 11], 2])];
-  expect([once.hasUrgentLead(60), twice.hasUrgentLead(60), twice.hasUrgentLead(11)]).toEqual([
-    false,
-    true,
-    false,
-  ]);
+  expect([once.outranks(0, 60), twice.outranks(0, 60), twice.outranks(0, 11)]).toEqual([false, true, false]);
   twice.take(60);
-  expect(twice.hasUrgentLead(60)).toBe(false);
+  expect(twice.outranks(0, 60)).toBe(false);
+});
+
+it('ends the seed of a lead only for a clearly better one', () => {
+  const queue = queueOf([[10, 11, 12, 13], 4], [[20, 21, 22, 23], 4]);
+  expect(queue.outranks(queue.take(60).seed, 60)).toBe(false);
+  const improving = queueOf([[], 1, 10]);
+  const { seed } = improving.take(60);
+  improving.update({ id: 10, variant: 1, failedSeeds: [11, 12], runCount: 2, scenario: { timeLimitS: 12 } });
+  expect(improving.outranks(seed, 60)).toBe(true);
 });
 
 it.each([

@@ -4,19 +4,25 @@ import type { ScoutedFailure } from '../../views/scout.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import { failureRate, type Lead, type SimulatedAnomaly } from './lead.ts';
 
-/** Each real attempt of a lead makes another one less promising by this factor. */
+/** Each real attempt of a lead's scenario makes another one less promising by this factor. */
 const ATTEMPT_DISCOUNT = 0.6;
 /** A lead that has only violated an invariant is worth one attempt. */
 const PRIORITY_MIN = 0.15;
-/** From this priority on, a lead is worth ending a seed of the soak early. */
-const URGENT_PRIORITY = 0.4;
+/** A running seed ends early for a lead with this much more priority. */
+const URGENT_MARGIN = 0.15;
+/** For that comparison, the soak's own seeds have this priority, which a single failure hardly exceeds. */
+const OWN_PRIORITY = 0.3;
 /** The leads get this many more seeds than the soak's own search, since the simulator may be wrong. */
 const HEAD_START = 2;
 
+interface Attempt extends Pick<Lead, 'id' | 'variant'> {
+  readonly priority: number;
+}
+
 export class LeadQueue {
   readonly #leads = new Map<number, Lead>();
-  /** The lead of each real seed that has followed one. */
-  readonly #attempts = new Map<number, number>();
+  /** The real seeds that have followed a lead. */
+  readonly #attempts = new Map<number, Attempt>();
   #ownSeedCount = 0;
 
   update(lead: Lead): void {
@@ -28,9 +34,11 @@ export class LeadQueue {
     this.#ownSeedCount++;
   }
 
-  hasUrgentLead(leftS: number): boolean {
+  /** Whether a lead is waiting that is worth more than the rest of this running seed. */
+  outranks(seed: number, leftS: number): boolean {
+    const running = this.#attempts.get(seed)?.priority ?? OWN_PRIORITY;
     const lead = this.#due(leftS);
-    return lead !== undefined && this.#priority(lead) >= URGENT_PRIORITY;
+    return lead !== undefined && this.#priority(lead) >= running + URGENT_MARGIN;
   }
 
   /** The scenario to run next, with a seed that has failed in the simulator. */
@@ -38,7 +46,7 @@ export class LeadQueue {
     const lead = this.#due(leftS);
     if (lead === undefined) return undefined;
     const seed = this.#unusedSeed(lead)!;
-    this.#attempts.set(seed, lead.id);
+    this.#attempts.set(seed, { id: lead.id, variant: lead.variant, priority: this.#priority(lead) });
     return { ...lead.scenario, seed };
   }
 
@@ -50,7 +58,7 @@ export class LeadQueue {
     return kinds.map((kind) => {
       const isLike = (other: AnomalyKind): boolean => isSameKind(kind, other);
       const ids = leads.filter(({ anomalies }) => anomalies.some(isLike)).map(({ id }) => id);
-      const attempts = results.filter(({ seed }) => ids.some((id) => id === this.#attempts.get(seed)));
+      const attempts = results.filter(({ seed }) => ids.some((id) => id === this.#attempts.get(seed)?.id));
       const hasRecurred = results.some(
         (each) => each.valid === false && (attempts.includes(each) || each.anomalies.some(isLike)),
       );
@@ -67,7 +75,9 @@ export class LeadQueue {
   }
 
   #priority(lead: Lead): number {
-    const attempts = [...this.#attempts.values()].filter((id) => id === lead.id).length;
+    const attempts = [...this.#attempts.values()].filter(
+      ({ id, variant }) => id === lead.id && variant === lead.variant,
+    ).length;
     return Math.max(failureRate(lead), PRIORITY_MIN) * ATTEMPT_DISCOUNT ** attempts;
   }
 

@@ -134,7 +134,8 @@ function bestOf(variants: readonly Trials[]): Trials {
 }
 
 function leadOf({ id, anomalies, variants }: Family): Lead {
-  return { id, anomalies: [...anomalies], ...bestOf(variants) };
+  const best = bestOf(variants);
+  return { id, variant: variants.indexOf(best), anomalies: [...anomalies], ...best };
 }
 
 /** The share of all its runs that have failed, with a bonus that lets each new lead have a few. */

@@ -15,6 +15,8 @@ export interface Trials {
 export interface Lead extends Trials {
   /** The seed that has found it. The lead keeps this number when a variant replaces its scenario. */
   readonly id: number;
+  /** Identifies the scenario among the variants of the lead. */
+  readonly variant: number;
   /** The first anomaly of that seed, and the first that a real run can show, if that is another. */
   readonly anomalies: readonly SimulatedAnomaly[];
 }

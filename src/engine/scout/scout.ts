@@ -6,16 +6,23 @@
  */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Scenario } from '../../core/scenario.ts';
+import { roundOfScenario, type ScenarioRound, withRounds } from '../../core/scenario-rounds.ts';
+import type { LoadedTarget } from '../../target/kinds.ts';
 import type { ScoutSummary } from '../../views/scout.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { canSimulate } from '../explain/simulator-search.ts';
-import type { WAIT } from '../pool/batch.ts';
+import { WAIT } from '../pool/batch.ts';
 import { BACKGROUND_PROCESSES } from '../pool/launcher.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
-import { type SeedSpec, scenarioOf } from '../seeds/seed.ts';
+import { OVERHEAD_S } from '../search/real-deployment.ts';
+import { allowsRounds, type RoundsPerSeed } from '../search/round-planner.ts';
+import { type SeedSpec, scenarioOf, seedOf } from '../seeds/seed.ts';
 import type { SeedJob } from '../seeds/seed-loop.ts';
+import type { SeedTimer } from '../seeds/seed-timer.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
+import type { TimeBudget } from '../time-budget.ts';
 import { LeadQueue } from './lead-queue.ts';
 import type { ScoutReport } from './scout-worker.ts';
 import type { ScoutRequest } from './stand-in.ts';
@@ -24,14 +31,18 @@ const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const WORKER = fileURLToPath(new URL(`./scout-worker${EXTENSION}`, import.meta.url));
 /** No real soak runs this many seeds, so those of the scout differ from its own. */
 const SEED_OFFSET = 1_000_000;
+/** A lead fails for only some seeds, so it has this many rounds, and pays for one boot. */
+const LEAD_ROUNDS = 3;
 
-interface Budget {
-  readonly leftMs: number;
+export interface ScoutedSoak extends ScoutRequest {
+  readonly roundsPerSeed?: RoundsPerSeed | undefined;
+  readonly budget: TimeBudget;
+  readonly timer: SeedTimer;
 }
 
 export class Scout {
-  readonly #request: ScoutRequest;
-  readonly #budget: Budget;
+  readonly #soak: ScoutedSoak;
+  readonly #target: LoadedTarget;
   readonly #context: Context;
   readonly #pool: WorkerPool<ScoutRequest, ScoutReport | null>;
   readonly #queue = new LeadQueue();
@@ -39,16 +50,16 @@ export class Scout {
   #seedCount = 0;
 
   /** Undefined unless faultline may simulate the target without being asked to. Call `stop` afterwards. */
-  static async start(soak: ScoutRequest, budget: Budget, context: Context): Promise<Scout | undefined> {
-    const { input, recipes, firstSeed } = soak;
+  static async start(soak: ScoutedSoak, context: Context): Promise<Scout | undefined> {
+    const { input, firstSeed } = soak;
     const first = await scenarioOf({ input, open: 'sampled', seed: firstSeed }, context.catalog);
     if (!(await canSimulate({ ...first, nemeses: [] }, context))) return undefined;
-    return new Scout({ input, recipes, firstSeed: firstSeed + SEED_OFFSET }, budget, context);
+    return new Scout(soak, (await context.catalog.target(input.target)).plugin, context);
   }
 
-  private constructor(request: ScoutRequest, budget: Budget, context: Context) {
-    this.#request = request;
-    this.#budget = budget;
+  private constructor(soak: ScoutedSoak, target: LoadedTarget, context: Context) {
+    this.#soak = soak;
+    this.#target = target;
     this.#context = context;
     this.#pool = new WorkerPool({
       module: WORKER,
@@ -57,16 +68,10 @@ export class Scout {
       purpose: 'scouts in the simulator',
       onInterim: (report) => this.#add(report!),
     });
+    const { input, recipes, firstSeed } = soak;
+    const stop = (): void => this.stop();
     // The user has asked for a real soak, which must not fail or complain because of the simulator.
-    this.#pool.run({ jobs: [request] }).then(
-      () => this.stop(),
-      () => this.stop(),
-    );
-  }
-
-  /** A lead is waiting that is worth more than the rest of a running seed. */
-  get hasUrgentLead(): boolean {
-    return this.#queue.hasUrgentLead(this.#budget.leftMs / 1000);
+    this.#pool.run({ jobs: [{ input, recipes, firstSeed: firstSeed + SEED_OFFSET }] }).then(stop, stop);
   }
 
   isLead({ spec }: SeedJob): boolean {
@@ -76,9 +81,10 @@ export class Scout {
   /** The soak's own jobs, with the leads in between. */
   *withLeads(own: Iterable<SeedJob | typeof WAIT>): Generator<SeedJob | typeof WAIT> {
     for (const job of own) {
-      if (typeof job === 'object') this.#queue.addOwnSeed();
-      yield job;
-      for (let lead = this.#nextLead(); lead !== undefined; lead = this.#nextLead()) yield lead;
+      if (job !== WAIT) this.#queue.addOwnSeed();
+      yield job === WAIT ? job : this.#yielding(job);
+      for (let lead = this.#nextLead(); lead !== undefined; lead = this.#nextLead())
+        yield this.#yielding(lead);
     }
   }
 
@@ -88,9 +94,8 @@ export class Scout {
 
   /** Undefined if the target has not served in the simulator. */
   summary(results: readonly SeedResult[]): ScoutSummary | undefined {
-    return this.#seedCount === 0
-      ? undefined
-      : { seeds: this.#seedCount, failures: this.#queue.failures(results) };
+    if (this.#seedCount === 0) return undefined;
+    return { seeds: this.#seedCount, failures: this.#queue.failures(results) };
   }
 
   #add({ seeds, lead }: ScoutReport): void {
@@ -98,14 +103,31 @@ export class Scout {
     if (lead !== undefined) this.#queue.update(lead);
   }
 
+  /** The job ends after a round if a better lead is waiting, and would still fit into the budget. */
+  #yielding(job: SeedJob): SeedJob {
+    const mayBeginRound = (): boolean =>
+      !this.#queue.outranks(seedOf(job.spec), this.#soak.budget.leftMs / 1000 - OVERHEAD_S);
+    return { ...job, mayBeginRound };
+  }
+
   #nextLead(): SeedJob | undefined {
-    const scenario = this.#queue.take(this.#budget.leftMs / 1000);
+    const { input, budget, timer } = this.#soak;
+    const scenario = timer.hasRoom && !budget.isOver ? this.#queue.take(budget.leftMs / 1000) : undefined;
     if (scenario === undefined) return undefined;
-    const spec = { scenario, isRecoveryOpen: isRecoveryOpen(this.#request.input) };
+    const spec = { scenario: this.#repeated(scenario), isRecoveryOpen: isRecoveryOpen(input) };
     this.#leadSpecs.add(spec);
     this.#context.observer.note(
-      `faultline: seed ${scenario.seed} has failed in the simulator, so it now runs on ${scenario.on}`,
+      `faultline: seed ${scenario.seed} tries on ${scenario.on} what has failed in the simulator`,
     );
     return { spec };
+  }
+
+  /** The checks of a run without faults, and the measurement of a failover, apply to a whole run. */
+  #repeated(scenario: Scenario): Scenario {
+    const { input, roundsPerSeed = 1 } = this.#soak;
+    const count = roundsPerSeed === 'fitted' ? LEAD_ROUNDS : roundsPerSeed;
+    const isWholeRun = scenario.nemeses.length === 0 || scenario.pace === 'failover';
+    if (count === 1 || isWholeRun || !allowsRounds(input, this.#target)) return scenario;
+    return withRounds(scenario, Array<ScenarioRound>(count).fill(roundOfScenario(scenario)));
   }
 }
