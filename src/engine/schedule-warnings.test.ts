@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { inlineSchedule } from '../core/faults/fault-schedule.ts';
 import { History } from '../core/history/history.ts';
 import { scheduleWarnings } from './schedule-warnings.ts';
 
@@ -84,4 +85,17 @@ it.each([
     faults: [{ ...value, kind: 'step', variant, atMs: 0, effectCount: 1 }],
   });
   expect(warnings).toEqual(expected);
+});
+
+it('warns once about a line that repeats', () => {
+  const lines = [1, 2].map((atS) => ({ atS, forS: 1, fault: 'kill', on: [] }));
+  const warnings = messagesOf(true, {
+    scenario: { schedule: inlineSchedule(lines, { repeat: 3, everyS: 5 }) },
+    history: { timeNsAt: () => 0 },
+    faults: [{ atMs: 1000, nodes: [], effectCount: 1, evidence: {}, scheduleIndex: 0 }],
+  });
+  expect(warnings).toEqual([
+    expect.stringContaining('at 2 s: the kill fault was skipped'),
+    expect.stringContaining('at 1 s: the kill fault was skipped'),
+  ]);
 });

@@ -3,7 +3,7 @@
 import type { Effect } from '../core/cluster.ts';
 import { type FaultKind, faultTraits, isFaultOfKind } from '../core/faults/fault-kind.ts';
 import { type FaultRecord, lastHealMs, stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
-import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
+import { areOfSameLine, type ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
@@ -41,17 +41,24 @@ export function scheduleWarnings(
   if (valid !== true || schedule === undefined || isShrunk(run.scenario)) return [];
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
-  const warnings = [
-    ...outcomes.flatMap((outcome) => [
+  const found = outcomes.flatMap((outcome) =>
+    [
       effectWarning(outcome),
       durationWarning(outcome, ops),
       defaultDelayWarning(outcome, ops, run.scenario),
       overrunWarning(outcome),
       heldStartWarning(outcome, ops),
-    ]),
-    ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
-  ];
-  return warnings.filter((each) => each !== undefined);
+    ].flatMap((each) => (each === undefined ? [] : { entry: outcome.entry, warning: each })),
+  );
+  // A line that repeats gets each kind of warning once.
+  const first = found.filter(
+    (each) =>
+      each ===
+      found.find(
+        (other) => other.warning.code === each.warning.code && areOfSameLine(other.entry, each.entry),
+      ),
+  );
+  return [...first.map((each) => each.warning), ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6)];
 }
 
 function scheduledOps(history: History, entries: readonly ScheduledFault[]): ScheduledOp[] {
@@ -172,6 +179,7 @@ function delayWarnings(outcomes: readonly ScheduleOutcome[], loadStartMs: number
     record === undefined ? 0 : record.atMs - loadStartMs - 1000 * entry.atS;
   const [first, ...others] = outcomes.filter((outcome) => delayMsOf(outcome) > DELAY_MS_MAX);
   if (first === undefined) return [];
-  const laterLines = others.map(({ entry }) => entry.line);
+  const ofOtherLines = others.filter(({ entry }) => !areOfSameLine(entry, first.entry));
+  const laterLines = [...new Set(ofOtherLines.map(({ entry }) => entry.line))];
   return [warning('entry-began-late', { subject: first.name, delayMs: delayMsOf(first), laterLines })];
 }

@@ -96,6 +96,23 @@ it('a scheduled fault with a size must take effect itself', () => {
   expect(scheduled([], { evidence: { interrupted: true } })).toEqual(['unknown', 'interrupted']);
 });
 
+it('one repetition of such a fault is enough, and a line has one reason', () => {
+  const entry = {
+    forS: 1,
+    fault: 'kill',
+    on: [],
+    settings: {},
+    texts: { delay: '2s' },
+    line: 1,
+    firstAtS: 5,
+  };
+  const schedule = { file: 'f.yaml', faults: [5, 6, 7].map((atS) => ({ ...entry, atS })) };
+  expect(scheduled([{ effectCount: 0 }], { schedule })).toEqual([true]);
+  const plain = { atS: 5, forS: 1, fault: 'kill', on: [], settings: {}, line: 2 };
+  const missed = { ...schedule, faults: [plain, ...schedule.faults] };
+  expect(scheduled([{ effectCount: 0 }], { schedule: missed })).toEqual(['unknown', 'missed-aim']);
+});
+
 it('shrinking may remove such a fault or make it negligible, but a remaining one must have some effect', () => {
   const shrunk = { file: 'shrunk.json' };
   expect(scheduled([], shrunk)).toEqual([true]);

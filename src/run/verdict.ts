@@ -6,7 +6,7 @@
 
 import { isFromState, isRejection, responseKind } from '../core/errors.ts';
 import { type FaultRecord, lastHealMs, whyIneffective } from '../core/faults/fault-record.ts';
-import { WAS_SKIPPED } from '../core/faults/fault-schedule.ts';
+import { areOfSameLine, WAS_SKIPPED } from '../core/faults/fault-schedule.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
@@ -266,8 +266,13 @@ function isInterruptedTask(task: FaultRecord, faults: readonly FaultRecord[]): b
 
 /** A scheduled fault with its own parameters must take effect itself, even if others of its nemesis have. */
 function missedAims(run: RunRecord): Reason[] {
-  return scheduleOutcomes(run.scenario.schedule, run.faults).flatMap(({ entry, name, records }): Reason[] => {
+  const outcomes = scheduleOutcomes(run.scenario.schedule, run.faults);
+  return outcomes.flatMap(({ entry, name }): Reason[] => {
     if (entry.texts === undefined && !('port' in entry.settings)) return [];
+    // A line that repeats has one reason at most, and none if any of its repetitions took effect.
+    const ofLine = outcomes.filter((each) => areOfSameLine(each.entry, entry));
+    if (ofLine[0]!.entry !== entry) return [];
+    const records = ofLine.flatMap((each) => each.records);
     const [record] = records;
     if (record === undefined) {
       const message = `${name} ${WAS_SKIPPED}`;

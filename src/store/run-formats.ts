@@ -68,6 +68,7 @@ const nodeNames = v.pipe(
 );
 
 const scheduledFault = v.object({
+  firstAtS: v.optional(v.number()),
   atS: number,
   forS: number,
   fault: string,

@@ -186,7 +186,11 @@ function groupOf(capability: string): string {
 async function scheduledNemeses(schedule: FaultSchedule, setting: FaultSetting): Promise<string[]> {
   const all = await setting.catalog.all('nemesis');
   const names = all.flatMap(({ name, faults }) => [name, ...faults.map(({ begin }) => begin)]);
-  for (const fault of schedule.faults) {
+  // The last repetition of a line comes first, because it decides which time limit the line needs.
+  const lineStartS = ({ firstAtS, atS }: ScheduledFault): number => firstAtS ?? atS;
+  for (const fault of schedule.faults.toSorted(
+    (a, b) => a.line - b.line || lineStartS(a) - lineStartS(b) || b.atS - a.atS,
+  )) {
     const problem = names.includes(fault.fault)
       ? problemWith(fault, nemesisFor(fault, all), setting)
       : unknownName('fault', fault.fault, [...new Set(names)]);
@@ -222,6 +226,8 @@ function problemWith(fault: ScheduledFault, nemesis: Nemesis, setting: FaultSett
   if (unknownNode !== undefined) return unknownName(`node or target of ${nemesis.name}`, unknownNode, known);
   const fields = [...Object.keys(nemesis.settings ?? {}), ...parameterNames(nemesis)];
   const unknown = Object.keys({ ...settings, ...texts }).find((name) => !fields.includes(name));
+  if (unknown === 'repeat' || unknown === 'every')
+    return 'a fault that repeats needs both "repeat" and "every", as in "repeat: 10, every: 2s"';
   if (unknown !== undefined) return unknownName('field', unknown, ['at', 'for', 'fault', 'on', ...fields]);
   const notNumber = Object.keys(texts).find((name) => !parameterNames(nemesis).includes(name));
   if (notNumber !== undefined) return `"${notNumber}" must be a number`;
