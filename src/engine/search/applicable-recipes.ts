@@ -11,6 +11,7 @@ const GIVEN_TIMING_WEIGHT = 80;
 const PRECONDITIONS: Readonly<Record<NonNullable<Recipe['requires']>, string>> = {
   replicas: 'replicas (nodes that run the same program and talk as peers)',
   dependencies: 'dependencies (nodes that another node calls)',
+  links: 'dependencies or replicas',
   stores: 'stores (nodes that hold data)',
   workers: 'workers (nodes that call a dependency, but get no requests)',
   leader: 'a leader (see docs/reference/clusters.md)',
@@ -30,6 +31,7 @@ const DECISIONS: Readonly<Record<keyof OpenOptions, string>> = {
 };
 
 function hasAny(requires: NonNullable<Recipe['requires']>, facts: SystemFacts): boolean {
+  if (requires === 'links') return hasAny('dependencies', facts) || hasAny('replicas', facts);
   return requires === 'leader' ? facts.hasLeader === true : Boolean(facts[requires]?.length);
 }
 

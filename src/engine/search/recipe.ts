@@ -61,6 +61,8 @@ export interface Draw extends Omit<Choice, 'recipe' | 'count' | 'facts'> {
   readonly round: number;
   /** The groups of nodes are empty unless the target is a server. */
   readonly facts: SystemFacts;
+  /** The nodes of a seed whose options set their number to the length of this list. */
+  readonly nodes: readonly NodeId[];
   readonly load: Load;
   readonly open: OpenOptions;
   /** The nemeses that the user has named, or else those that a soak may sample. */
@@ -90,6 +92,7 @@ export interface Recipe {
   readonly requires?:
     | 'replicas'
     | 'dependencies'
+    | 'links'
     | 'stores'
     | 'workers'
     | 'rareCalls'

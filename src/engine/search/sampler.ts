@@ -12,6 +12,7 @@ import { canTrigger } from '../../run/resolve/resolve-search.ts';
 import { DEFAULTS, defaultDeploymentOf, type ScenarioInput } from '../../run/resolve.ts';
 import { isServer, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { withGuidedDraws, withSampledDraws } from '../../target/resolve-settings.ts';
+import { layoutOf } from '../../target/server-target.ts';
 import { ALL, SOAK_TIME_LIMIT_S, swarm, swarmNemeses } from '../seeds/swarm.ts';
 import { scaledLoad, scaledRecoveryS } from './failover-time.ts';
 import { inTurn } from './in-turn.ts';
@@ -68,6 +69,7 @@ export async function sampleScenario(
     ...choice,
     round,
     facts: choice.facts ?? NO_FACTS,
+    nodes: layoutOf(target, input.hosts?.names.length ?? input.nodes ?? target.nodeCount).map(({ id }) => id),
     load: loadInTurn(recipe, { ...choice, round }, subject),
     open: openOptions(input, target),
     possible: (await possibleNemeses({ ...input, workload }, true, catalog)).filter(canRun),
