@@ -13,7 +13,7 @@ import type { RareCall } from './rare-calls.ts';
 import type { Draw, Load, Recipe, SeedOptions } from './recipe.ts';
 
 /** Enough clients that some are free while others wait for a held reply or a dead node. */
-const CLIENTS = { concurrency: '24', opTimeoutS: 5 } as const;
+export const CLIENTS = { concurrency: '24', opTimeoutS: 5 } as const;
 /** Triggered faults are brief and end the regular ones early, so the other seeds supply the long outages. */
 const TRIGGERED_RATIO = 0.5;
 
@@ -64,7 +64,7 @@ const WARM_UP_S = 5;
  * A recipe first hits all dependencies that are stores, so that one seed tests all of their drivers. After
  * that it hits each dependency in turn, while the rest of the system keeps working.
  */
-function dependenciesToHit({ facts: { dependencies, stores }, round, turn }: Draw): readonly NodeId[] {
+export function dependenciesToHit({ facts: { dependencies, stores }, round, turn }: Draw): readonly NodeId[] {
   const calledStores = dependencies.filter((node) => stores.includes(node));
   return round === 0 && calledStores.length > 0 ? calledStores : [inTurn(dependencies, turn, 'dependency')];
 }

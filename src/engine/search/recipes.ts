@@ -29,6 +29,7 @@ import {
   randomFaults,
   stepFaults,
 } from './recipe-options.ts';
+import { REPEATED_FAULTS_RECIPE } from './repeated-faults.ts';
 
 /** The interval is about the time in which systems fail over. It is scaled if they need longer. */
 const FAILOVER_LOADS: readonly Load[] = [
@@ -368,6 +369,7 @@ export const RECIPES: readonly Recipe[] = [
     cost: 0.6,
     options: brokenConnections('disconnect'),
   },
+  REPEATED_FAULTS_RECIPE,
   {
     name: 'brief-faults',
     summary: 'Each nemesis that crashes no node in turn, at a brief pace',
