@@ -330,6 +330,7 @@ export {
   UnknownOptionError,
 } from './core/verdict/checker.ts';
 export { withExamined } from './core/verdict/examined.ts';
+export { failingRoundText, roundLabel, roundName } from './core/verdict/failing-round.ts';
 export { delayText, delayTotals } from './core/verdict/fault-delay.ts';
 export { type CompletedOp, completedOps, invariant, type Violation } from './core/verdict/invariant.ts';
 export {

@@ -149,6 +149,7 @@ function timelineNotes(timeline: Timeline) {
     empty: total === 0,
     sampled,
     hasWitness: timeline.anomalies.length > 0,
+    rounds: timeline.rounds.map(({ title }, i) => ({ title, isFailing: i === timeline.failingRound })),
     hasSeveral: timeline.anomalies.length > 1,
     fs: [...new Set(timeline.ops.f)].map((code) => timeline.texts[code]!),
     nodes: timeline.nodes,

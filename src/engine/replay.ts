@@ -96,7 +96,13 @@ function inheritedFrom(stored: StoredRun): Partial<RunEvidence> {
   const isStopped =
     interrupted || isAborted || notReady !== undefined || stored.result?.results.some(isStopper);
   const gap = incomplete ?? (isStopped ? 'the stored run ended early, so its plan is incomplete' : undefined);
-  return { ...(gap !== undefined && { incomplete: gap }), ...(recordedReasons && { recordedReasons }) };
+  // A plan has no rounds of its own, but its operations keep their times.
+  const { rounds } = evidenceOf(stored);
+  return {
+    ...(gap !== undefined && { incomplete: gap }),
+    ...(recordedReasons && { recordedReasons }),
+    ...(rounds && { rounds }),
+  };
 }
 
 function isStopper({ checker }: CheckResult): boolean {

@@ -3,6 +3,7 @@
 import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { DISK_MODEL } from '../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
+import { findLeadingRound } from '../core/verdict/failing-round.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
 import { warningFields } from '../core/warnings/warning.ts';
 import { learnedFields } from '../run/learned-resources.ts';
@@ -26,6 +27,7 @@ export interface FinishedRun {
 export async function resultOf(run: FinishedRun): Promise<RunResult> {
   const { scenario, outcome } = run;
   const { valid, reasons, causes, evidence } = afterReplay(outcome, run.replayed);
+  const failingRound = findLeadingRound(outcome.results, outcome.history, evidence.rounds);
   return {
     version: RESULT_VERSION,
     valid,
@@ -41,6 +43,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     ...(outcome.outages && { outages: outcome.outages }),
     ...(outcome.failovers && { failovers: outcome.failovers }),
     results: outcome.results,
+    ...(failingRound && { failingRound }),
     durationMs: outcome.durationMs,
     wallMs: Math.round(run.wallMs),
     reproduce: reproduceCommand(scenario),

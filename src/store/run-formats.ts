@@ -408,6 +408,7 @@ const result = v.object({
       plots: v.optional(v.array(plot)),
     }),
   ),
+  failingRound: v.optional(v.object({ index: integerFrom(0), isAfterRounds: v.boolean() })),
   durationMs: number,
   wallMs: number,
   reproduce: string,

@@ -27,6 +27,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     ...(result.failovers && { failovers: result.failovers }),
     ...(result.evidence?.faultDelays && { faultDelays: delayTotals(result.evidence.faultDelays) }),
     anomalies: anomaliesOf(results),
+    ...(result.failingRound && { failingRound: result.failingRound }),
     checkers: results.map(({ checker, valid, summary, stats }) => ({ checker, valid, summary, stats })),
     durationMs: result.durationMs,
     wallMs: result.wallMs,

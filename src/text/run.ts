@@ -9,6 +9,7 @@ import { type FailoverNotes, failoverText } from '../core/failover/summary.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { exitConsequences, type FinalExit, mayBeWaiting } from '../core/verdict/exit-consequences.ts';
+import { failingRoundText } from '../core/verdict/failing-round.ts';
 import { type DelayTotals, delayText, delayTotals } from '../core/verdict/fault-delay.ts';
 import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
 import { inReadingOrder, invalidInReadingOrder } from '../core/verdict/leading-anomaly.ts';
@@ -63,6 +64,7 @@ export function findingLines(result: RunResult, paint: Painter, isVerbose = true
       ...failureLines(result.results, paint),
       ...warningLines(result, paint),
       ...reasonLines(result, paint),
+      ...failingRoundLines(result),
       ...faultLines(result),
       ...delayLines(delayTotals(result.evidence?.faultDelays)),
     ];
@@ -71,6 +73,7 @@ export function findingLines(result: RunResult, paint: Painter, isVerbose = true
     ...warningLines(result, paint),
     ...checkLines(result.results, paint),
     ...reasonLines(result, paint),
+    ...failingRoundLines(result),
     ...activityLines(result),
   ];
 }
@@ -269,6 +272,15 @@ export function activityLines(result: RunResult): string[] {
     ...failoverLines(result),
     labelled('time', time),
   ];
+}
+
+export function failingRoundLines({
+  valid,
+  scenario,
+  failingRound,
+}: Pick<RunResult, 'valid' | 'scenario' | 'failingRound'>): string[] {
+  if (valid !== false || failingRound === undefined) return [];
+  return [labelled('round', failingRoundText(scenario, failingRound))];
 }
 
 export function failoverLines({ failoverSummary }: FailoverNotes): string[] {

@@ -43,6 +43,27 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
   const viewOf = (page: Page) =>
     page.evaluate<number[]>('[faultline.timeline.state.from, faultline.timeline.state.until]');
 
+  it('names the failing round, opens the timeline on it, and goes to another round', async () => {
+    const { result } = sampleRun({ valid: false, poison: '' });
+    const endMs = Math.ceil(result.durationMs);
+    const round = { nemeses: ['kill'], nemesisTargets: [], nemesisIntervalS: 1, rate: 5, timeLimitS: 1 };
+    const page = await open('rounds', '', {
+      result: {
+        ...result,
+        scenario: { ...result.scenario, rounds: [round, { ...round, recipe: POISON }] },
+        evidence: { ...result.evidence, rounds: [{ beginMs: 1, healedMs: 2 }, { beginMs: 3 }] },
+        failingRound: { index: 1, isAfterRounds: false },
+      },
+    });
+    expect(await page.locator('.hero').textContent()).toContain('appeared in round 2 of 2 (</script><img');
+    const [from, until] = await viewOf(page);
+    expect([from, until >= 1000 * (endMs - 1)]).toEqual([3000, true]);
+    await page.locator('.hero').getByRole('link', { name: 'Timeline' }).click();
+    await page.locator('#timeline-round').selectOption('round 1 of 2 (kill)');
+    expect(await viewOf(page)).toEqual([1000, 3000]);
+    expect(errors).toEqual([]);
+  });
+
   it('zooms into the Lamport diagram, and out of it', async () => {
     const rows = (['outline', 'steps', 'all'] as const).map(
       (detail, atMs): DiagramRow => ({ kind: 'said', detail, atMs, lanes: ['n1'], text: detail }),

@@ -44,8 +44,9 @@
     drawLanes(colour);
     context.save();
     context.beginPath();
-    context.rect(LABEL_WIDTH, layout.bandsTop - 2, plotWidth(), height);
+    context.rect(LABEL_WIDTH, layout.roundsTop - 2, plotWidth(), height);
     context.clip();
+    drawRounds(colour);
     const bands = data.bands.filter((band) => band.until >= state.from && band.from <= state.until);
     for (const band of bands) drawWash(band, colour);
     for (const band of bands) drawBar(band, colour);
@@ -112,6 +113,7 @@
     data.nodes.forEach((name, node) => {
       drawName(clipped(name), layout.nodesTop + (node + 0.5) * layout.NODE_HEIGHT, colour);
     });
+    if (data.rounds.length > 0) drawName('round', layout.roundsTop + BAND_HEIGHT / 2, colour);
     drawName('rate', layout.rateTop + layout.RATE_HEIGHT / 2, colour);
     for (const { name, y } of timeline.latencyTicks) drawName(name, y, colour);
   }
@@ -127,6 +129,23 @@
     const name = `${data.laneNoun} ${number}`;
     const fits = name.length * CHAR_PX <= LABEL_WIDTH - 6;
     return lane === 0 && fits ? name : number;
+  }
+
+  /** A bar for each round, and a line through all rows where it begins. */
+  function drawRounds(colour) {
+    const top = layout.roundsTop;
+    context.font = font(11, 600);
+    data.rounds.forEach(({ from, until, label }, index) => {
+      if (until < state.from || from > state.until) return;
+      const [left, right] = [Math.max(LABEL_WIDTH, xOf(from)), Math.min(state.width, xOf(until))];
+      const isFailing = index === data.failingRound;
+      context.fillStyle = isFailing ? colour.ink : colour.line;
+      context.fillRect(left, top, Math.max(1, right - left - 2), BAND_HEIGHT);
+      context.fillStyle = colour.soft;
+      context.fillRect(xOf(from), top, 1, latencyBottom - top);
+      context.fillStyle = isFailing ? colour.card : colour.ink;
+      drawLabel(label, { left: left + 5, right: right - 4, middle: top + BAND_HEIGHT / 2 });
+    });
   }
 
   /** The position of a band; a short one stays visible. */

@@ -25,7 +25,8 @@
   const SPAN_MIN_US = 20;
 
   const laneHeight = Math.max(3, Math.min(18, Math.floor(LANES_HEIGHT_MAX / data.laneCount)));
-  const bandsTop = OVERVIEW_HEIGHT + GAP;
+  const roundsTop = OVERVIEW_HEIGHT + GAP;
+  const bandsTop = roundsTop + (data.rounds.length > 0 ? BAND_HEIGHT + GAP / 2 : 0);
   const nodesTop = bandsTop + data.bandRowCount * BAND_HEIGHT + (data.bandRowCount > 0 ? GAP / 2 : 0);
   const lanesTop = nodesTop + data.nodes.length * NODE_HEIGHT + GAP;
   const lanesBottom = lanesTop + data.laneCount * laneHeight;
@@ -59,7 +60,7 @@
 
   const all = [0, data.endUs];
   const [first] = data.anomalies;
-  const [from, until] = first?.view ?? all;
+  const [from, until] = data.failingRound < 0 ? (first?.view ?? all) : failingView();
   /** The visible range, whether the reader chose it, and the hovered and selected operations. */
   const state = {
     from,
@@ -72,6 +73,13 @@
     anomaly: -1,
     node: -1,
   };
+
+  /** The failing round, and the anomaly if that appeared later. */
+  function failingView() {
+    const round = data.rounds[data.failingRound];
+    const [, anomalyUntil = 0] = first?.view ?? [];
+    return [round.from, Math.max(round.until, anomalyUntil, round.from + SPAN_MIN_US)];
+  }
 
   function chooseAnomaly(at) {
     state.anomaly = at;
@@ -166,6 +174,7 @@
     NODE_HEIGHT,
     RATE_HEIGHT,
     LATENCY_HEIGHT,
+    roundsTop,
     bandsTop,
     nodesTop,
     laneHeight,

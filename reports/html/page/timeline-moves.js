@@ -189,6 +189,11 @@
     button.addEventListener('click', VIEWS[button.dataset.view]);
   }
 
+  document.getElementById('timeline-round')?.addEventListener('change', ({ target }) => {
+    const round = data.rounds[target.value];
+    if (round !== undefined) look(round.from, round.until);
+  });
+
   document.addEventListener('show-operation', ({ detail }) => {
     const i = ops.positions.get(detail);
     if (i === undefined) return;

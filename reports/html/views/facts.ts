@@ -21,7 +21,8 @@ export function scenarioFacts(scenario: Scenario): Fact[] {
     workload: scenario.workload,
     nemeses: listText(scenario.nemeses, 'none'),
     'nemesis targets': listText(scenario.nemesisTargets, 'all'),
-    'mean time between faults': `${scenario.nemesisIntervalS} s`,
+    ...(!scenario.rounds && { 'mean time between faults': `${scenario.nemesisIntervalS} s` }),
+    ...roundFacts(scenario),
     deployment: scenario.on,
     nodes: nodesText(scenario),
     'client threads': scenario.concurrency,
@@ -44,6 +45,15 @@ export function scenarioFacts(scenario: Scenario): Fact[] {
     seed: scenario.seed,
     ...settingFacts(scenario),
   });
+}
+
+function roundFacts({ rounds = [] }: Scenario): Record<string, string> {
+  const facts = rounds.map(({ recipe, nemeses, nemesisTargets, pace, rate, timeLimitS }, i) => {
+    const aim = nemesisTargets.length === 0 ? '' : ` (${nemesisTargets.join(', ')})`;
+    const parts = [nemeses.join(', ') + aim, ...(pace ? [`${pace} pace`] : []), `${rate} operations/s`];
+    return [`round ${i + 1}`, `${recipe ? `${recipe}: ` : ''}${parts.join('; ')}; ${timeLimitS} s`];
+  });
+  return Object.fromEntries(facts);
 }
 
 /** The target's settings, which the simulator samples for each seed. */

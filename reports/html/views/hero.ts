@@ -16,6 +16,7 @@ import {
   damagedFilesOf,
   damagedFilesText,
   evidenceTotals,
+  failingRoundText,
   failoverText,
   hitsOf,
   invalidInReadingOrder,
@@ -82,6 +83,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     headline,
     conclusion: sentences,
     isOfAnotherRun,
+    failingRound: failingRoundOf(result, isOfAnotherRun),
     anomalyArgument: witness && quoted(String(witness.type)),
     explanation: deferred.map((each) => clip(each, SENTENCE_CHARS_MAX)),
     isRerun: result.traceHash === null,
@@ -112,6 +114,15 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     injected: injectedOf(result),
     metrics: metricsOf(result, history),
   };
+}
+
+function failingRoundOf(
+  { valid, scenario, failingRound }: RunResult,
+  isOfAnotherRun: boolean,
+): string | null {
+  if (valid !== false || failingRound === undefined) return null;
+  const text = `${isOfAnotherRun ? 'in the original run, ' : ''}${failingRoundText(scenario, failingRound)}.`;
+  return capitalised(clip(text, SENTENCE_CHARS_MAX));
 }
 
 function reasonsBesideAnomalies({ causes, reasons, results }: RunResult): string[] {

@@ -3,7 +3,15 @@
  * bytes an operation, so that twenty thousand of them load at once from a file on disk.
  */
 import type { History, LogLine, NodeSpan, RunResult } from '../../../src/index.ts';
-import { NONE, NS_PER_MS, NS_PER_US, nodeIds, recipientOf } from '../../../src/index.ts';
+import {
+  NONE,
+  NS_PER_MS,
+  NS_PER_US,
+  nodeIds,
+  recipientOf,
+  roundLabel,
+  roundName,
+} from '../../../src/index.ts';
 import { argumentAndResult, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { type Lanes, lanesOf } from './lanes.ts';
@@ -64,6 +72,7 @@ export function timelineOf(source: TimelineSource) {
     laneCount: lanes.count,
     laneNoun: lanes.noun,
     laneNumbers: lanes.numbers,
+    ...roundsOf(result, endMs),
     bandRowCount: stack.rowCount,
     bands: bands.map((band, i) => ({
       row: stack.rows[i]!,
@@ -92,6 +101,19 @@ export function timelineOf(source: TimelineSource) {
 
 function toUs(ms: number): number {
   return Math.round(ms * NS_PER_US);
+}
+
+/** A round lasts until the next begins, and the last until its faults are healed. */
+function roundsOf({ valid, scenario, evidence, failingRound }: RunResult, endMs: number) {
+  const spans = evidence?.rounds ?? [];
+  const rounds = spans.map(({ beginMs, healedMs = endMs }, i) => ({
+    from: toUs(beginMs),
+    until: toUs(spans[i + 1]?.beginMs ?? healedMs),
+    label: plainText(`${i + 1} ${roundLabel(scenario.rounds?.[i])}`),
+    title: plainText(roundName(scenario, i)),
+  }));
+  const index = valid === false ? (failingRound?.index ?? NONE) : NONE;
+  return { rounds, failingRound: index < rounds.length ? index : NONE };
 }
 
 /** The nodes with their states and logs. */

@@ -4,6 +4,7 @@ import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { findLeadingRound } from '../../core/verdict/failing-round.ts';
 import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
 import { warningFields } from '../../core/warnings/warning.ts';
 import type { CheckVerdict } from '../../engine/check/check-verdict.ts';
@@ -21,7 +22,7 @@ import { FILES } from '../../store/run-directory.ts';
 import { displayPath, duration, labelled, plural, verdictWord } from '../../text/format.ts';
 import { previewLines, previewOf } from '../../text/preview.ts';
 import { type Case, caseOf } from '../../text/results/case.ts';
-import { checkLines, pipeLines, reasonLines } from '../../text/run.ts';
+import { checkLines, failingRoundLines, pipeLines, reasonLines } from '../../text/run.ts';
 import { qualifiedVerdict, warningLines } from '../../text/warnings.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
@@ -170,11 +171,14 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
       valid,
       command: `${reproduce} ${choice}`,
     }));
+  const { run } = subject;
+  const failingRound = findLeadingRound(results, subject.history, run?.result?.evidence?.rounds);
   terminal.print([
     `${terminal.paint.verdict(qualifiedVerdict(valid, [warned]), valid)}  ${subject.name}`,
     ...warningLines(warned, terminal.paint),
     ...checkLines(results, terminal.paint),
     ...reasonLines(found, terminal.paint),
+    ...(run === undefined ? [] : failingRoundLines({ valid, scenario: run.scenario, failingRound })),
     ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
     labelled('checked', `${plural(operationCount(subject), 'operation')} in ${duration(elapsedMs)}`),
   ]);

@@ -59,7 +59,7 @@ export function likelyCause(results: readonly CheckResult[], history: History): 
 }
 
 /** When the anomaly was evident. An anomaly without any time gets -Infinity, so that nothing precedes it. */
-function seenNs({ atNs, span, ops = [] }: Anomaly, history: History): number {
+export function seenNs({ atNs, span, ops = [] }: Anomaly, history: History): number {
   // An indeterminate operation may time out long after the anomaly, so its invocation counts.
   const events = ops
     .filter((op) => Number.isInteger(op) && op >= 0 && op < history.length)

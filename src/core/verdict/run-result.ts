@@ -9,6 +9,7 @@ import type { RecoveryNotes } from '../liveness/declared-bounds.ts';
 import type { NodeOutage } from '../outage.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Warning } from '../warnings/warning.ts';
+import type { FailingRound } from './failing-round.ts';
 import type { Reason } from './reason.ts';
 import type { RunEvidence } from './run-evidence.ts';
 import type { CheckResult, Verdict } from './verdict.ts';
@@ -56,6 +57,8 @@ export interface RunResult extends RecoveryNotes {
   /** In the order of their faults. Omitted if there was none. */
   readonly failovers?: readonly Failover[] | undefined;
   readonly results: readonly CheckResult[];
+  /** For an invalid run with rounds: the round of the anomaly with which the console and the report open. */
+  readonly failingRound?: FailingRound | undefined;
   /** The length of the run; virtual time in the simulator. */
   readonly durationMs: number;
   /** Wall time. */

@@ -7,6 +7,7 @@ import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import { findLeadingRound } from '../../core/verdict/failing-round.ts';
 import { RESULT_VERSION, type RunResult } from '../../core/verdict/run-result.ts';
 import { checkerWarnings } from '../../core/warnings/of-results.ts';
 import { type Warning, warningFields } from '../../core/warnings/warning.ts';
@@ -79,7 +80,8 @@ async function resultOf({ subject, found, reproduce, elapsedMs }: CheckReportReq
     results,
     faults,
   };
-  if (run?.result) return { ...run.result, ...verdict };
+  const failingRound = findLeadingRound(results, history, run?.result?.evidence?.rounds);
+  if (run?.result) return { ...run.result, ...verdict, failingRound };
   return {
     version: RESULT_VERSION,
     ...verdict,
