@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
-import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { FaultPair, Nemesis } from '../core/faults/nemesis.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
 import { declaredAccesses } from '../core/history/access.ts';
 import {
@@ -19,6 +19,7 @@ import {
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
+import { withoutRounds } from '../rca/fewer-rounds.ts';
 import { distinct, firstCandidates } from '../rca/first-candidates.ts';
 import { outlastedNs } from '../rca/recovery-period.ts';
 import { deriveShortWaits, hasShortWaits, longestRecoveryNs } from '../rca/short-waits.ts';
@@ -42,6 +43,7 @@ import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 import { versionChanges } from './replay-comparison.ts';
+import { isolateFailingRounds } from './shrink/failing-rounds.ts';
 import { InterimResults, type SearchState } from './shrink/interim-results.ts';
 import {
   type RecordedOriginal,
@@ -132,24 +134,32 @@ export async function withShrunk<T>(
     // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.
     const { results, faults } = stored.result!;
     const proof = earliestProof(original, { results, faults, history: stored.history }, isOfServer);
+    const isSought = ({ fails, exit }: Trial) => fails && isSameExit(exit, proof.exit, plugins.hasFixedNodes);
+    const replay = (run: Reproduction) => pool.replay(run, signal);
+    const isolated = await isolateFailingRounds(stored, original, replay, isSought);
+    const [basis, basisProof] = isolated ? [isolated.reproduction, isolated.trial] : [original, proof];
+    if (isolated) {
+      observer.note(`the failure recurs on a new cluster with only ${isolated.name}`);
+      tracker.smaller(sizeText(sizeOf(basis, pairs)));
+    }
     const leftMs = budget.leftMs;
     const observedNs = longestRecoveryNs(stored.history, faults);
-    const waits = await deriveShortWaits(original, proof, observedNs, (run) => pool.replay(run, signal));
-    const { slices, prefixes } = firstCandidates(original, proof, pairs, waits);
+    const waits = await deriveShortWaits(basis, basisProof, observedNs, replay);
+    const { slices, prefixes } = firstCandidates(basis, basisProof, pairs, waits);
     let recorded: RecordedOriginal | undefined;
     if (isOfServer && onOriginal !== undefined) {
       tracker.phase('recording the original run');
       const affordable = prefixes.filter(({ plan }) => plan.ops.length <= RECORDED_OPS_MAX);
-      recorded = await recordOriginal(stored, affordable, (run) =>
+      recorded = await recordOriginal(isolated ? undefined : stored, affordable, (run) =>
         recordWithActions(run, pool, signal, catalog),
       );
       if (recorded !== undefined) await onOriginal(recorded);
-      tracker.smaller(sizeText(sizeOf(original, pairs)));
+      tracker.smaller(sizeText(sizeOf(basis, pairs)));
     }
     const session = { pool, budget, tracker, isOfServer, nemeses, original: recorded };
     const first = await pool.begin(
       distinct([...(recorded ? recordedCandidates(recorded, pairs) : []), ...slices, ...prefixes]),
-      ({ fails, exit }) => fails && isSameExit(exit, proof.exit, plugins.hasFixedNodes),
+      isSought,
     );
     const { factor, shareMax } = RECORDING_RESERVE;
     const trialMs = (leftMs - budget.leftMs) / Math.max(1, pool.runs + Number(recorded !== undefined));
@@ -319,14 +329,16 @@ async function withAllNodes(run: Reproduction, catalog: Catalog): Promise<Reprod
 }
 
 /**
- * Drops the nemeses that the plan no longer uses, and the victim selectors, which the plan has resolved.
+ * Drops the nemeses that the plan no longer uses, and the rounds and victim selectors, which it has resolved.
  * A heal needs its nemesis too, and may outlast its faults if the budget has ended the search.
  * `all` is in the order of the scenario, which names a user's nemesis by its file and not by its own name.
  */
 export function withUsedNemeses(smallest: Reproduction, all: readonly Nemesis[]): Reproduction {
   const used = new Set(smallest.plan.ops.map(({ f }) => f));
-  const nemeses = smallest.scenario.nemeses.filter((_, i) =>
-    all[i]!.faults.some(({ begin, end }) => used.has(begin) || used.has(end)),
-  );
-  return { ...smallest, scenario: { ...smallest.scenario, nemeses, nemesisTargets: [] } };
+  const namesWith = (isUsed: (pair: FaultPair) => boolean): string[] =>
+    smallest.scenario.nemeses.filter((_, i) => all[i]!.faults.some(isUsed));
+  const nemeses = namesWith(({ begin, end }) => used.has(begin) || used.has(end));
+  const injecting = namesWith(({ begin }) => used.has(begin));
+  const scenario = withoutRounds(smallest.scenario, injecting);
+  return { ...smallest, scenario: { ...scenario, nemeses, nemesisTargets: [] } };
 }

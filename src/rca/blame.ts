@@ -5,6 +5,7 @@
  * runs that fail without it, with their responses and their coverage intact. Those runs are new seeds, or
  * where these fail too seldom or cost too much, variants of the shrunk run.
  */
+
 import type { Reproduction } from '../core/reproduction.ts';
 import {
   type Baseline,
@@ -17,6 +18,7 @@ import {
 } from './blame/confirm.ts';
 import type { ApplicablePatch, Experiment, Outcome, Patch, Probe } from './blame/experiment.ts';
 import { forked } from './change.ts';
+import { withoutRounds } from './fewer-rounds.ts';
 import type { Tally } from './tally.ts';
 import { type Variant, withoutNemeses } from './variants.ts';
 
@@ -158,16 +160,19 @@ function withNegations(fixing: readonly Patch[], all: readonly Patch[]): Patch[]
 
 /** A failure that needs no faults is first looked for without them, which takes a fraction of the time. */
 function seedSetsOf({ original, smallest, isExternal, variants = [] }: BlameCase): Experiment['run'][][] {
-  const seeds = seedsOf(original);
+  const seeds = seedsOf(original, smallest.scenario.nemeses);
   const { ops, endNs = 0 } = smallest.plan;
   if (ops.some(({ thread }) => thread < 0)) return isExternal && variants.length > 0 ? [] : [seeds];
   const timeLimitS = Math.min(SEEDS.timeLimitS, Math.max(CALM_S, Math.ceil((2 * endNs) / 1e9)));
   return [seeds.map((run) => withoutFaults(run, timeLimitS)), seeds];
 }
 
-/** The original scenario with new seeds. Its sampled settings stay. */
-function seedsOf({ version, scenario: original, failure }: Reproduction): Experiment['run'][] {
-  const { forks: _forks, earlierRecoveries: _earlier, ...scenario } = original;
+/** The original scenario, or its round with the `needed` nemeses, with new seeds. Its settings stay. */
+function seedsOf(
+  { version, scenario: original, failure }: Reproduction,
+  needed: readonly string[] = [],
+): Experiment['run'][] {
+  const { forks: _forks, earlierRecoveries: _earlier, ...scenario } = withoutRounds(original, needed);
   // These fix the times of faults.
   const canShorten = scenario.schedule === undefined && scenario.quiet === undefined;
   const lighter = {

@@ -120,7 +120,7 @@ export function reseeded({ forks: _, ...scenario }: Scenario, index: number): Va
 /** The scenario of a shrunk run, which has only the nemeses that the failure needs, for the generators. */
 export function shortened({ scenario, plan }: Shrunk): Scenario {
   // These fix the times of faults.
-  const canShorten = scenario.schedule === undefined && scenario.quiet === undefined;
+  const canShorten = (scenario.schedule ?? scenario.quiet ?? scenario.rounds) === undefined;
   const neededS = Math.max(TIME_LIMIT_S, Math.ceil((2 * (plan.endNs ?? 0)) / 1e9));
   const timeLimitS = canShorten ? Math.min(scenario.timeLimitS, neededS) : scenario.timeLimitS;
   return { ...withClientsOnAllNodes(scenario), timeLimitS };

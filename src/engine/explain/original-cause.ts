@@ -17,7 +17,8 @@ export async function recordedCause(
   original: RecordedOriginal,
   catalog: Catalog,
 ): Promise<Explained['cause'] | undefined> {
-  if (original.diagnosis === undefined) return undefined;
+  // The sentences cite times and operations, which must be those of the stored run.
+  if (original.diagnosis === undefined || original.storedAnomaly === undefined) return undefined;
   const { stage, defect } = original.diagnosis;
   const cause = causeOfAnomaly(stored, original.storedAnomaly);
   return {

@@ -6,6 +6,7 @@ import { isLiveness } from '../../core/verdict/anomalies.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { hadEffect, type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
+import { scheduledRounds } from '../../rca/schedule/scheduled-rounds.ts';
 import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';
 import { periodOf } from '../../rca/timeline.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
@@ -49,16 +50,24 @@ async function shrinkByReruns(
 ): Promise<RealShrinking> {
   const { scenario, history, dir } = stored;
   const failure = failureOf(stored, anomaly);
-  const { faults, results, wallMs } = stored.result!;
-  if (wallMs > budgetMs - spentMs) {
-    const message = `one rerun of ${displayPath(dir)} takes about ${duration(wallMs)}; give it more with --budget`;
-    throw new BadInputError('no-time', message);
-  }
+  const { faults, results, wallMs, evidence } = stored.result!;
   const nemeses = await nemesesOf(scenario, context.catalog);
   const original = scheduleOfRun({ scenario, history, faults }, nemeses);
   const ineffectiveCount = scenario.schedule ? 0 : faults.filter((fault) => !hadEffect(fault)).length;
   const found = anomaliesLike(failure, results)[0]!;
   const { fromMs, untilMs } = periodOf(history, found);
+  const whole = {
+    original,
+    witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
+    loadS: loadMsOf(scenario) / 1000,
+  };
+  const parts = scheduledRounds(whole, { scenario, history, spans: evidence?.rounds ?? [] }, found);
+  const savedMs = 1000 * (original.timeLimitS - (parts[0]?.original ?? original).timeLimitS);
+  const rerunMs = wallMs - savedMs;
+  if (rerunMs > budgetMs - spentMs) {
+    const message = `one rerun of ${displayPath(dir)} takes about ${duration(rerunMs)}; give it more with --budget`;
+    throw new BadInputError('no-time', message);
+  }
   const isLed = scenario.nodes > 1 && (await hasLeader(scenario, context.catalog));
   const measure = new TimeBudget(budgetMs - spentMs, context);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
@@ -73,9 +82,8 @@ async function shrinkByReruns(
   try {
     onSmaller(original);
     const shrunk = await shrinkSchedule({
-      original,
-      witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
-      loadS: loadMsOf(scenario) / 1000,
+      ...whole,
+      parts,
       isLiveness: isLiveness(found),
       nodes: nodesOfScenario(scenario),
       reruns,

@@ -19,8 +19,8 @@ export interface RecordedOriginal {
   /** The part of the original run that was recorded; see `FirstCandidates.prefixes`. */
   readonly prefix: Reproduction;
   readonly record: ReplayRecord & { readonly anomaly: Anomaly };
-  /** The record's anomaly as the stored run has it, with the full waits. */
-  readonly storedAnomaly: Anomaly;
+  /** The record's anomaly as the stored run has it, with the full waits. Undefined if rounds were cut out. */
+  readonly storedAnomaly: Anomaly | undefined;
   /** Undefined unless its stage is known. */
   readonly diagnosis: Diagnosis | undefined;
 }
@@ -38,21 +38,24 @@ export async function recordWithActions(
   return signal.aborted ? null : record;
 }
 
-/** Returns the first prefix that shows an anomaly of the stored run. `record` is null if the time is up. */
+/**
+ * Returns the first prefix that shows an anomaly of the stored run. `stored` is undefined if the prefixes
+ * have only some of its rounds, and therefore other anomalies. `record` is null if the time is up.
+ */
 export async function recordOriginal(
-  { result, scenario }: StoredRun,
+  stored: StoredRun | undefined,
   prefixes: readonly Reproduction[],
   record: (run: Reproduction) => Promise<ReplayRecord | null>,
 ): Promise<RecordedOriginal | undefined> {
   for (const prefix of prefixes) {
     const made = await record(prefix).catch(nullIfNotRunnable);
     if (made === null) return undefined;
-    const stored = anomaliesLike(prefix.failure, result!.results);
+    const known = stored && anomaliesLike(prefix.failure, stored.result!.results);
     // With a short wait, an effect that is only late is an anomaly too.
     for (const anomaly of anomaliesLike(prefix.failure, made.results)) {
-      const storedAnomaly = counterpart(anomaly, stored);
-      if (storedAnomaly === undefined) continue;
-      const found = diagnose({ ...made, anomaly, nodes: nodesOfScenario(scenario) });
+      const storedAnomaly = known && counterpart(anomaly, known);
+      if (known !== undefined && storedAnomaly === undefined) continue;
+      const found = diagnose({ ...made, anomaly, nodes: nodesOfScenario(prefix.scenario) });
       const diagnosis = found?.stage === 'unknown' ? undefined : found;
       return { prefix, record: { ...made, anomaly, witness: anomaly.ops }, storedAnomaly, diagnosis };
     }

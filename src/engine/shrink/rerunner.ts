@@ -93,8 +93,8 @@ export class Rerunner implements Reruns {
   /** The original scenario with this schedule. The seed is the same, and with it the sampled settings. */
   async scenarioOf({ faults, nodes, timeLimitS, recoveryS, rate }: Schedule): Promise<Scenario> {
     const { stored, scheduleFile: file } = this.#request;
-    const { nemeses, nemesisTargets, nemesisIntervalS, quiet, rotates, schedule, pace, ...rest } =
-      stored.scenario;
+    const { rounds, preparedFor, ...shared } = stored.scenario;
+    const { nemeses, nemesisTargets, nemesisIntervalS, quiet, rotates, schedule, pace, ...rest } = shared;
     const numbered = faults.map((fault, i) => ({ ...fault, line: i + 1 }));
     const plugins = await nemesesOf(stored.scenario, this.#context.catalog);
     const input: ScenarioInput = {

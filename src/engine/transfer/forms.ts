@@ -13,6 +13,7 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import { type Scenario, type TransferForm, withWholeRecovery } from '../../core/scenario.ts';
 import { distinctSettings } from '../../core/setting.ts';
 import { NS_PER_S } from '../../core/time.ts';
+import { withoutRounds } from '../../rca/fewer-rounds.ts';
 import { isFault, missingEnds } from '../../rca/planned-faults.ts';
 import { withClientsOnAllNodes } from '../../rca/variants.ts';
 import { assemble } from '../../run/assemble.ts';
@@ -48,7 +49,13 @@ export interface Form extends Pick<RunRequest, 'scenario' | 'plan' | 'planUse'> 
 export async function realForms(known: SimulatedFailure, to: Destination, catalog: Catalog): Promise<Form[]> {
   const injecting = await injectingNemeses(known, catalog);
   const nemeses = [...injecting.values()];
-  const { schedule, quiet: _quiet, rotates: _rotates, pace, ...unscheduled } = known.scenario;
+  const {
+    schedule,
+    quiet: _quiet,
+    rotates: _rotates,
+    pace,
+    ...unscheduled
+  } = withoutRounds(known.scenario, [...injecting.keys()]);
   const needed = { ...unscheduled, nemeses: [...injecting.keys()], nemesisTargets: [] };
   const scenario = await realScenario(needed, to, catalog);
   const plan = { ...known.plan, ops: known.plan.ops.flatMap((op) => portableOps(op, nemeses)) };
@@ -60,7 +67,8 @@ export async function realForms(known: SimulatedFailure, to: Destination, catalo
   if (nemeses.length > 0) forms.push(faultsForm({ ...scenario, concurrency }, plan, nemeses));
 
   // The original scenario may have further nemeses, which the deployment lacks.
-  const original = known.original && (await realScenario(known.original, to, catalog).catch(nullIfUnable));
+  const generating = known.original && withoutRounds(known.original, needed.nemeses);
+  const original = generating && (await realScenario(generating, to, catalog).catch(nullIfUnable));
   const faults = schedule?.faults.filter((fault) => nemeses.some((each) => canInject(each, fault))) ?? [];
   const generated = original ?? {
     ...scenario,

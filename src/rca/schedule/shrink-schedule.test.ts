@@ -114,6 +114,20 @@ describe('shrinking a schedule', () => {
     });
   });
 
+  it('continues from the first part of the run that fails, and gives the likeliest two reruns', async () => {
+    const partOf = (name) => ({
+      original: { ...original, faults: [fault(name, 'n1', 1, 1)], timeLimitS: 3 },
+      witness: { fromS: 1, untilS: 2 },
+      loadS: 5,
+    });
+    const tried = [];
+    const fails = (each) => tried.push(each.faults.map((one) => one.fault).join()) && has(each, 'power');
+    const { schedule } = await shrink(fails, Infinity, { parts: ['clock', 'power'].map(partOf) });
+    expect(tried.slice(0, 3)).toEqual(['clock', 'clock', 'power']);
+    expect(new Set(tried)).toEqual(new Set(['clock', 'power', '']));
+    expect(schedule.faults).toEqual([fault('power', 'n1', 1, 1)]);
+  });
+
   it('keeps two faults that need each other', async () => {
     const { schedule, without } = await shrink((each) => has(each, 'pause') && has(each, 'partition'));
     expect(schedule.faults.map((each) => [each.fault, ...each.on])).toEqual([

@@ -25,12 +25,18 @@ export interface Reruns {
   run(schedule: Schedule, phase: 'search' | 'measure'): Promise<RerunOutcome | null>;
 }
 
-export interface ScheduleInput {
+/** A schedule that is known or likely to fail, with the times of its failure. */
+export interface SearchStart {
   readonly original: Schedule;
   /** When the first operation of the witness started and the last completed, in seconds. */
   readonly witness: { readonly fromS: number; readonly untilS: number };
   /** The length of the original run's load, including recovery. */
   readonly loadS: number;
+}
+
+export interface ScheduleInput extends SearchStart {
+  /** Parts of the run, such as its failing round. The search starts from the first that fails by itself. */
+  readonly parts?: readonly SearchStart[];
   /** The anomaly is one of availability, which a shorter recovery period would cause by itself. */
   readonly isLiveness: boolean;
   /** The names of the original's nodes. */
@@ -60,10 +66,24 @@ const SINGLES_MAX = 3;
 const CONTROLS_MAX = 3;
 
 export async function shrinkSchedule(input: ScheduleInput): Promise<ShrunkSchedule> {
-  const search = new Search(input);
+  const search = new Search({ ...input, ...(await failingPart(input)) });
   await search.run();
   const { best: schedule, isComplete } = search;
   return { schedule, isComplete, ...(await measure(schedule, input)) };
+}
+
+async function failingPart({
+  parts = [],
+  reruns,
+  onSmaller,
+}: ScheduleInput): Promise<SearchStart | undefined> {
+  // A rerun is only a sample, and the likeliest part costs far less than the search without it.
+  for (const part of [...parts.slice(0, 1), ...parts]) {
+    if ((await reruns.run(part.original, 'search')) !== 'fails') continue;
+    onSmaller?.(part.original);
+    return part;
+  }
+  return undefined;
 }
 
 /** Whether significantly more reruns fail with a fault than in its control, which lacks the fault. */
