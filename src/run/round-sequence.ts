@@ -17,7 +17,7 @@ import { concat } from '../core/generators/concat.ts';
 import { lazy } from '../core/generators/lazy.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import type { NewOp } from '../core/history/history.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { type RoundSpan, type ScenarioRound, scenarioOfRound, withRounds } from '../core/scenario-rounds.ts';
 import { NS_PER_MS, NS_PER_S } from '../core/time.ts';
 import { usedCapabilities } from './capabilities.ts';
@@ -148,6 +148,8 @@ export class RoundSequence {
   /** Waits until the system serves, and continues with make-up faults or the next round. */
   #afterHeals(entry: Entry, faults: RoundFaults, attemptsLeft: number): Generator {
     const { scenario, journal } = this.#system;
+    // The replay of an extended run must wait as long as that run did, before it knew of the extension.
+    const { recoveryS } = withFirstRecovery(scenario);
     let healedNs: number | undefined;
     // A generator is polled repeatedly, and must get the same decision each time.
     let sequel: GeneratorLike | undefined;
@@ -168,7 +170,7 @@ export class RoundSequence {
         if (context.freeCount === 0) return 'pending';
         healedNs ??= context.timeNs;
         entry.healedNs = healedNs;
-        const dueNs = Math.max(healedNs, this.#lastEffectNs) + scenario.recoveryS * NS_PER_S;
+        const dueNs = Math.max(healedNs, this.#lastEffectNs) + recoveryS * NS_PER_S;
         const { isServing } = this.evidence;
         if (!isServing && context.timeNs < dueNs) return dueNs;
         sequel = isServing ? decide() : null;

@@ -98,6 +98,16 @@ it.each([
   expect((await run({ scenario: result.scenario, catalog })).trace.hash).toBe(result.traceHash);
 });
 
+it('replays a run that did not serve after a round, and whose recovery was then extended', async () => {
+  const schedule = inlineSchedule([{ atS: 1, forS: 1, fault: 'pause', on: [] }]);
+  const rounds = [{ schedule, timeLimitS: 3 }, PAUSES[0]];
+  const input = { target: LEDGER, rate: 4, concurrency: 2, settings: { downS: 999 }, rounds };
+  const scenario = await resolveScenario(input, catalog);
+  const result = await runSeed({ scenario, isRecoveryOpen: true }, { catalog, storesFailure: true });
+  expect(result.scenario.recoveryS).toBeGreaterThan(scenario.recoveryS);
+  expect((await run({ scenario: result.scenario, catalog })).trace.hash).toBe(result.traceHash);
+});
+
 it('gives a nemesis that found no turn in its round a make-up fault', async () => {
   const rounds = [{ nemeses: ['kill', 'pause', 'clock'], nemesisIntervalS: 1000, timeLimitS: 4 }, MIXED[1]];
   const outcome = await ran({ ...RAFT, rounds });
