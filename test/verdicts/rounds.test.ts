@@ -100,8 +100,10 @@ it.each([
 
 it('replays a run that did not serve after a round, and whose recovery was then extended', async () => {
   const schedule = inlineSchedule([{ atS: 1, forS: 1, fault: 'pause', on: [] }]);
-  const rounds = [{ schedule, timeLimitS: 3 }, PAUSES[0]];
-  const input = { target: LEDGER, rate: 4, concurrency: 2, settings: { downS: 999 }, rounds };
+  // After a brief pace, the extension has a lower rate, so the trace shows when it began.
+  const brief = { nemeses: ['disk-slow'], pace: 'brief', nemesisIntervalS: 1, timeLimitS: 3 };
+  const rounds = [brief, { schedule, timeLimitS: 3 }];
+  const input = { target: LEDGER, rate: 4, concurrency: 2, settings: { downS: 999 }, rounds, seed: 1 };
   const scenario = await resolveScenario(input, catalog);
   const result = await runSeed({ scenario, isRecoveryOpen: true }, { catalog, storesFailure: true });
   expect(result.scenario.recoveryS).toBeGreaterThan(scenario.recoveryS);
