@@ -5,35 +5,13 @@
  *
  * The workload continues throughout. Only the faults and the rate change from round to round.
  */
-import type { Scenario } from './scenario.ts';
+import { ROUND_FIELDS, type Scenario, type ScenarioRound } from './scenario.ts';
+import type { RoundSpan } from './verdict/run-evidence.ts';
+
+export type { RoundSpan, ScenarioRound };
 
 /** The limit on the rounds of one run. */
 export const ROUNDS_MAX = 100;
-
-const ROUND_FIELDS = [
-  'nemeses',
-  'nemesisTargets',
-  'nemesisIntervalS',
-  'nemesisOptions',
-  'schedule',
-  'triggers',
-  'pace',
-  'rate',
-  'timeLimitS',
-] as const;
-
-/** The options of one round. Each has the meaning that it has in a scenario without rounds. */
-export interface ScenarioRound extends Pick<Scenario, (typeof ROUND_FIELDS)[number]> {
-  /** The recipe from which a soak has drawn the round. It is only a label. */
-  readonly recipe?: string;
-}
-
-/** When a round ran, in milliseconds since the start of the run. */
-export interface RoundSpan {
-  readonly beginMs: number;
-  /** When its faults were healed. Omitted if the run ended before that. */
-  readonly healedMs?: number;
-}
 
 /** The round that has the faults and the load of a scenario without rounds. */
 export function roundOfScenario(scenario: Scenario, recipe?: string): ScenarioRound {

@@ -1,6 +1,5 @@
 /** What to run: a target, a workload, faults and a deployment, with every option resolved. */
 
-import type { Capability } from './cluster.ts';
 import type { FaultSchedule } from './faults/fault-schedule.ts';
 import type { Hosts } from './hosts.ts';
 import type { KubernetesAccess } from './kubernetes-access.ts';
@@ -9,7 +8,6 @@ import type { NativeFallback } from './native-fallback.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
 import type { CheckAnomaly } from './resources.ts';
-import type { ScenarioRound } from './scenario-rounds.ts';
 import type { ChosenSettings } from './setting.ts';
 import type { WhatIf } from './what-if.ts';
 import type { KeyPoolOptions } from './workload.ts';
@@ -66,8 +64,8 @@ export interface Scenario extends KeyPoolOptions {
    * and `timeLimitS` is the sum of their limits.
    */
   readonly rounds?: readonly ScenarioRound[];
-  /** What the cluster is prepared for beyond the needs of `nemeses`, because of rounds that never began. */
-  readonly preparedFor?: readonly Capability[];
+  /** The capabilities that the cluster is also prepared for, because of rounds that never began. */
+  readonly preparedFor?: readonly string[];
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
   /** Set if the run is simulated although the target's default deployment is a real one. */
@@ -148,6 +146,24 @@ export interface Scenario extends KeyPoolOptions {
   readonly effectsWaitS?: number;
   /** Counterfactual overrides; set only by `explain`. */
   readonly whatIf?: WhatIf;
+}
+
+export const ROUND_FIELDS = [
+  'nemeses',
+  'nemesisTargets',
+  'nemesisIntervalS',
+  'nemesisOptions',
+  'schedule',
+  'triggers',
+  'pace',
+  'rate',
+  'timeLimitS',
+] as const;
+
+/** The options of one round. Each has the meaning that it has in a scenario without rounds. */
+export interface ScenarioRound extends Pick<Scenario, (typeof ROUND_FIELDS)[number]> {
+  /** The recipe from which a soak has drawn the round. It is only a label. */
+  readonly recipe?: string;
 }
 
 /** The names of `count` nodes: `n1`, `n2`, … */

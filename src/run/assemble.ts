@@ -105,7 +105,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   };
 }
 
-/** Rejects targets that the nemeses cannot aim at. Returns the nodes that they may select, or null for all. */
+/** Rejects targets that the nemeses cannot aim at. Returns the nodes they may select, or null for all. */
 function checkAims(
   { nemesisTargets, schedule }: Pick<Scenario, 'nemesisTargets' | 'schedule'>,
   nemeses: readonly Nemesis[],

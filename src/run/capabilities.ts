@@ -80,7 +80,7 @@ export function preparedCapabilities(
   { preparedFor = [], nemeses }: Pick<Scenario, 'preparedFor' | 'nemeses'>,
   { capabilities }: { readonly capabilities: readonly Capability[] },
 ): Capability[] {
-  return nemeses.length === 0 ? [] : preparedFor.filter((each) => capabilities.includes(each));
+  return nemeses.length === 0 ? [] : capabilities.filter((each) => preparedFor.includes(each));
 }
 
 /** Not every deployment can run every external server. */

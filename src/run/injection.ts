@@ -31,7 +31,7 @@ interface Observed {
   readonly activity?: Activity | undefined;
 }
 
-/** Returns a function for the whole scenario or one of its rounds. Its results share what outlasts a round. */
+/** The returned function takes the scenario or one of its rounds. Its results share the run's state. */
 export function injections(
   whole: Scenario,
   parts: Parts,

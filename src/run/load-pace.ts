@@ -1,4 +1,4 @@
-/** Paces the clients' operations: at the rate of the fault phase or of its current round, and then more slowly. */
+/** Paces the clients' operations: at the rate of the scenario or its current round, and then more slowly. */
 import type { Context } from '../core/context.ts';
 import type { GeneratorEvent, GeneratorLike } from '../core/generator.ts';
 import { Combinator, isStep, type NoStep, type Step } from '../core/generators/combinator.ts';

@@ -170,7 +170,10 @@ async function chooseWorkload(
 
 /** The complete scenario. Throws `BadInputError`. */
 export async function resolveScenario(input: ScenarioInput, catalog = new Catalog()): Promise<Scenario> {
-  if (input.rounds !== undefined) return resolveRounds(input, (each) => resolveScenario(each, catalog));
+  if (input.rounds !== undefined) {
+    const { rounds: _rounds, nemeses: _nemeses, timeLimitS: _limit, ...shared } = input;
+    return resolveRounds(input, (options) => resolveScenario({ ...shared, ...options }, catalog));
+  }
   const target = await catalog.target(input.target);
   const defaultOn = defaultDeploymentOf(target.plugin);
   const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultOn);

@@ -44,8 +44,8 @@ export interface RoundFaults {
   makeUp(round: BegunRound, nemesis: Nemesis): GeneratorLike;
 }
 
-/** A nemesis that has not taken effect in the run gets up to this many make-up faults in each of its rounds. */
-const MAKE_UP_ATTEMPTS_MAX = 3;
+/** A nemesis that has not yet taken effect gets up to this many make-up faults in each of its rounds. */
+const ROUND_MAKE_UPS_MAX = 3;
 
 interface Entry extends BegunRound {
   readonly view: ClusterView;
@@ -104,7 +104,7 @@ export class RoundSequence {
     if (count === this.#rounds.length) return scenario;
     const { parts } = this.#system;
     const shorter = withRounds(scenario, this.#rounds.slice(0, count));
-    const used = usedCapabilities({ ...parts, nemeses: this.#nemesesNamed(shorter.nemeses) });
+    const used: string[] = usedCapabilities({ ...parts, nemeses: this.#nemesesNamed(shorter.nemeses) });
     const all = new Set([...usedCapabilities(parts), ...(scenario.preparedFor ?? [])]);
     const preparedFor = [...all].filter((each) => !used.includes(each));
     return preparedFor.length === 0 ? shorter : { ...shorter, preparedFor };
@@ -142,7 +142,7 @@ export class RoundSequence {
     const { triggers: patterns = [], nemesisIntervalS } = scenario;
     cluster.triggers?.reset?.({ patterns, intervalMs: nemesisIntervalS * 1000, eligibleNodes });
     // A generator advances only with an operation. Without the empty sleep, each poll would pass this round.
-    return concat(sleep(0), faults.regular(entry), this.#afterHeals(entry, faults, MAKE_UP_ATTEMPTS_MAX));
+    return concat(sleep(0), faults.regular(entry), this.#afterHeals(entry, faults, ROUND_MAKE_UPS_MAX));
   }
 
   /** Waits until the system serves, and continues with make-up faults or the next round. */

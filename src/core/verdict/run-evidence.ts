@@ -2,11 +2,17 @@
 
 import type { LeaderPeriod } from '../failover/leadership.ts';
 import type { Accesses } from '../history/access.ts';
-import type { RoundSpan } from '../scenario-rounds.ts';
 import type { ChangedRecord } from './changed-records.ts';
 import type { EgressEvidence } from './egress.ts';
 import type { FaultDelay } from './fault-delay.ts';
 import type { TimeSpan } from './verdict.ts';
+
+/** When a round ran, in milliseconds since the start of the run. */
+export interface RoundSpan {
+  readonly beginMs: number;
+  /** When its faults were healed. Omitted if the run ended before that. */
+  readonly healedMs?: number;
+}
 
 /** Stored with the run, so that every command reaches the same verdict. */
 export interface RunEvidence {

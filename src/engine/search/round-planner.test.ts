@@ -7,7 +7,7 @@ const REAL = { capabilities: ['net.partition', 'process.kill', 'process.pause', 
 
 const choicesOf = ({ open }) => [open, ...(open.later ?? [])];
 
-/** Each recipe costs 1,000 events for each unit that it declares. `outcome` may change the rounds that ran. */
+/** A recipe costs 1,000 events for each unit that it declares. `outcome` may change the rounds that ran. */
 function searched({
   bootEvents = 0,
   seeds = 12,

@@ -2,10 +2,10 @@
  * Decides how many recipes share one cluster. A boot tests nothing, so a seed gets further rounds until they
  * are expected to cost three times as much as its boot.
  *
- * Take a simulated cluster whose boot has 80,000 events, and whose rounds have about 50,000. Each of its seeds
- * gets five rounds. A service whose boot has 2,000 events gets one round, and so a new cluster for each recipe.
- * That is the better test where it is cheap: a later restart may repair what an earlier fault has broken, and
- * each cluster draws its own settings.
+ * Take a simulated cluster whose boot has 80,000 events, and whose rounds have about 50,000. Each of its
+ * seeds gets five rounds. A service whose boot has 2,000 events gets one round, and so a new cluster for each
+ * recipe. That is the better test where it is cheap: a later restart may repair what an earlier fault has
+ * broken, and each cluster draws its own settings.
  *
  * On a real deployment the cost is wall time, and the boot includes the last recovery and the final reads.
  */

@@ -2,9 +2,18 @@
 import { BadInputError } from '../../core/errors.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { ROUNDS_MAX, roundOfScenario, type ScenarioRound, withRounds } from '../../core/scenario-rounds.ts';
-import type { ScenarioInput } from '../resolve.ts';
 
-type Resolver = (input: ScenarioInput) => Promise<Scenario>;
+type RoundInput = Partial<ScenarioRound>;
+
+/** The part of a scenario's input that concerns its rounds. */
+interface RoundsInput
+  extends Omit<RoundInput, 'recipe'>,
+    Pick<Scenario, 'quiet' | 'rotates' | 'preparedFor'> {
+  readonly rounds?: readonly RoundInput[];
+}
+
+/** Completes the input without its rounds and its own faults, but with these options. */
+type Resolver = (options: RoundInput) => Promise<Scenario>;
 
 /** The options that only a round may have, or that would time the faults in another way. */
 const EXCLUDED = {
@@ -27,18 +36,17 @@ export function inRound<T>(index: number, work: () => Promise<T>): Promise<T> {
   });
 }
 
-/** `resolve` completes a scenario without rounds. The other options of `input` are the rounds' defaults. */
-export async function resolveRounds(input: ScenarioInput, resolve: Resolver): Promise<Scenario> {
-  const { rounds: given = [], preparedFor = [], nemeses, timeLimitS, ...shared } = input;
+export async function resolveRounds(input: RoundsInput, resolve: Resolver): Promise<Scenario> {
+  const { rounds: given = [], preparedFor = [], nemeses, timeLimitS } = input;
   if (given.length === 0 || given.length > ROUNDS_MAX) reject(`--rounds must have 1 to ${ROUNDS_MAX} rounds`);
   for (const [field, option] of Object.entries(EXCLUDED))
-    if (shared[field as keyof typeof EXCLUDED] !== undefined)
+    if (input[field as keyof typeof EXCLUDED] !== undefined)
       reject(`${option} cannot be combined with --rounds`);
   const rounds: ScenarioRound[] = [];
   for (const [index, round] of given.entries())
-    rounds.push(await inRound(index, () => resolveRound(round, shared, resolve)));
+    rounds.push(await inRound(index, () => resolveRound(round, resolve)));
   // One resolution with all nemeses rejects those that must not meet on one cluster.
-  const all = await resolve({ ...shared, nemeses: rounds.flatMap((round) => round.nemeses) });
+  const all = await resolve({ nemeses: rounds.flatMap((round) => round.nemeses) });
   const scenario = withRounds(all, rounds);
   // A stored scenario has both fields, with the values that its rounds imply.
   if (nemeses !== undefined && nemeses.join() !== scenario.nemeses.join())
@@ -49,13 +57,12 @@ export async function resolveRounds(input: ScenarioInput, resolve: Resolver): Pr
 }
 
 async function resolveRound(
-  { recipe, nemeses, ...round }: Partial<ScenarioRound>,
-  shared: ScenarioInput,
+  { recipe, nemeses, ...round }: RoundInput,
   resolve: Resolver,
 ): Promise<ScenarioRound> {
   if (round.timeLimitS === undefined) reject('"time-limit" is missing');
   if (round.pace === 'failover') reject('the pace "failover" needs a run of its own');
-  const resolved = await resolve({ ...shared, ...round, ...(nemeses && !round.schedule && { nemeses }) });
+  const resolved = await resolve({ ...round, ...(nemeses && !round.schedule && { nemeses }) });
   if (resolved.nemeses.length === 0) reject('it has no faults; give it "nemesis" or "schedule"');
   return roundOfScenario(resolved, recipe);
 }
