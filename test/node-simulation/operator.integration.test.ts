@@ -29,6 +29,11 @@ async function runCluster({ faults, edit = ['', ''], mode = 'plain', ...input })
 }
 
 const REMOVAL = [[1, 2, 'remove-member', 'db-1']];
+const TWO_LEADERS = [
+  /isMember.*/,
+  `leader: { request: GET /members, matches: '{id}(?<!db-3)' }
+isMember: { request: GET /members, on: leader, contains: '{id}' }`,
+];
 
 describe('membership', () => {
   it('removes only members, wipes them as declared, and replays', async () => {
@@ -79,6 +84,7 @@ describe('membership', () => {
     ['a wrong step', { edit: ['/remove', '/delete'] }, /removal of db-3 .*leave: .*404.*no such path/],
     ['a step without effect', { mode: 'ignores' }, /isMember still holds for db-3/],
     ['a lost response', { mode: 'lossy', edit: [/isMember.*/, ''] }, /twice.*at first: .*timed out/],
+    ['a removal that one of two leaders shows', { edit: TWO_LEADERS }, /claim to lead: db-1, db-2/],
     ['the wrong disk', { edit: [/rejoinWith.*/, ''] }, /return of db-3 .*has been removed.*empty-disk/],
     ['no leave', { edit: [/isMember.*empty-disk/s, ''] }, /to declare "leave"/],
     ['a step on a node that is down', { edit: ["add/{id}', on: peer", "add/{id}'"] }, /needs "on: leader"/],

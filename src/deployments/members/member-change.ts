@@ -2,6 +2,7 @@
  * One member's way out of a declared cluster and back. The `Operator` repeats `leave` and `join` until they
  * succeed, and each attempt continues where the last one failed.
  */
+import { stepList } from '../../clients/cluster-step.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { StepFailure } from '../server/declared-cluster.ts';
 import { sleep } from '../server/timeout.ts';
@@ -134,7 +135,16 @@ export class MemberChange {
   async #removalProblem(): Promise<string | undefined> {
     const failure = await this.#run('isMember', [this.#node]);
     if (failure === undefined) return `leave has succeeded, but isMember still holds for ${this.#node}`;
-    return failure.isUnmet ? undefined : failure.message;
+    return failure.isUnmet ? this.#leaderProblem() : failure.message;
+  }
+
+  /** A deposed leader that does not step down keeps showing a removal that the new leader does not have. */
+  #leaderProblem(): string | undefined {
+    const { cluster } = this.#host;
+    const leaders = cluster.leaders();
+    const asksLeader = stepList(cluster.declaration.isMember).some(({ on }) => on === 'leader');
+    if (!asksLeader || leaders.length < 2) return undefined;
+    return `isMember cannot prove the removal while several members claim to lead: ${leaders.join(', ')}`;
   }
 
   /** No step runs on the `excluded` nodes. */
