@@ -17,8 +17,8 @@ export interface Progress {
   readonly extendedFor?: ReadonlySet<string>;
   /** The client operation that the history ends with, if that is still in flight. */
   pending?(): { readonly f: string; readonly timeNs: number } | undefined;
-  /** How many of the scenario's rounds have begun. */
-  roundCount?(): number;
+  /** Names the latest round that has begun, if any. */
+  roundName?(): string | undefined;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
   /** Set while the faults that are due wait for the system. */

@@ -60,9 +60,12 @@ export class RecoveryWait {
       if (extension === undefined) return undefined;
       return this.#unguarded(() => this.#nextPeriod(extension, hasFinalReads));
     });
-    const mayBegin = (round: ScenarioRound): boolean =>
-      this.#unguarded(() => options.mayBeginRound?.(round) !== false && !this.#hasFinalAnomaly());
-    this.rounds = hasRounds(system) ? new RoundSequence(system, mayBegin) : undefined;
+    const control = {
+      mayBeginRound: (round: ScenarioRound) =>
+        this.#unguarded(() => options.mayBeginRound?.(round) !== false),
+      hasFailed: () => this.#unguarded(() => this.#hasFinalAnomaly()),
+    };
+    this.rounds = hasRounds(system) ? new RoundSequence(system, control) : undefined;
   }
 
   /** Why the run is not whole, if it has skipped its final reads. */

@@ -20,6 +20,7 @@ import type { NewOp } from '../core/history/history.ts';
 import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { type RoundSpan, type ScenarioRound, scenarioOfRound, withRounds } from '../core/scenario-rounds.ts';
 import { NS_PER_MS, NS_PER_S } from '../core/time.ts';
+import { roundLabel } from '../core/verdict/failing-round.ts';
 import { usedCapabilities } from './capabilities.ts';
 import { effectEndNs } from './main-phase.ts';
 import { RecoveryEvidence } from './recovery-evidence.ts';
@@ -27,8 +28,13 @@ import { eligibleNodesOf } from './resolve/node-targets.ts';
 import type { System } from './system.ts';
 
 export interface RoundOptions {
-  /** Called before each round but the first. False ends the run without this round and the later ones. */
+  /** Called before each round but the first. False omits the round. */
   mayBeginRound?(round: ScenarioRound): boolean;
+}
+
+interface RoundControl extends RoundOptions {
+  /** Checks the history so far. */
+  hasFailed(): boolean;
 }
 
 /** A round that has begun. Its stretch ends at its time limit. */
@@ -48,6 +54,7 @@ export interface RoundFaults {
 const ROUND_MAKE_UPS_MAX = 3;
 
 interface Entry extends BegunRound {
+  readonly round: ScenarioRound;
   readonly view: ClusterView;
   healedNs?: number;
 }
@@ -58,15 +65,16 @@ export class RoundSequence {
   /** In the simulator, the number of events before each round. */
   readonly eventCounts: number[] = [];
   readonly #system: System;
-  readonly #rounds: readonly ScenarioRound[];
-  readonly #mayBegin: (round: ScenarioRound) => boolean;
+  /** The rounds that have neither begun nor been omitted. */
+  readonly #waiting: ScenarioRound[];
+  readonly #control: RoundControl;
   readonly #entries: Entry[] = [];
   #lastEffectNs = 0;
 
-  constructor(system: System, mayBegin: (round: ScenarioRound) => boolean) {
+  constructor(system: System, control: RoundControl) {
     this.#system = system;
-    this.#rounds = system.scenario.rounds!;
-    this.#mayBegin = mayBegin;
+    this.#waiting = [...system.scenario.rounds!];
+    this.#control = control;
     this.evidence = new RecoveryEvidence(system.scenario);
   }
 
@@ -98,12 +106,19 @@ export class RoundSequence {
     }));
   }
 
+  /** The latest round that has begun, as in `round 2 (leader-kills)`. */
+  get currentName(): string | undefined {
+    const latest = this.#entries.at(-1);
+    return latest && `round ${this.#entries.length} (${roundLabel(latest.round)})`;
+  }
+
   /** The scenario without the rounds that have not begun. It retains at least the first. */
   shortened(scenario: Scenario): Scenario {
-    const count = Math.max(1, this.#entries.length);
-    if (count === this.#rounds.length) return scenario;
-    const { parts } = this.#system;
-    const shorter = withRounds(scenario, this.#rounds.slice(0, count));
+    const { parts, scenario: planned } = this.#system;
+    const begun = this.#entries.map(({ round }) => round);
+    const rounds = begun.length > 0 ? begun : planned.rounds!.slice(0, 1);
+    if (rounds.length === planned.rounds!.length) return scenario;
+    const shorter = withRounds(scenario, rounds);
     const used: string[] = usedCapabilities({ ...parts, nemeses: this.#nemesesNamed(shorter.nemeses) });
     const all = new Set([...usedCapabilities(parts), ...(scenario.preparedFor ?? [])]);
     const preparedFor = [...all].filter((each) => !used.includes(each));
@@ -131,12 +146,13 @@ export class RoundSequence {
 
   #begin(faults: RoundFaults, beginNs: number): GeneratorLike {
     const { scenario: whole, parts, cluster } = this.#system;
-    const scenario = scenarioOfRound(whole, this.#rounds[this.#entries.length]!);
+    const round = this.#waiting.shift()!;
+    const scenario = scenarioOfRound(whole, round);
     const nemeses = this.#nemesesNamed(scenario.nemeses);
     const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout: parts.layout });
     const view = eligibleNodes === null ? cluster.view : restrictedView(cluster.view, eligibleNodes);
     const endNs = beginNs + Math.round(scenario.timeLimitS * NS_PER_S);
-    const entry: Entry = { scenario, nemeses, beginNs, endNs, view };
+    const entry: Entry = { round, scenario, nemeses, beginNs, endNs, view };
     this.#entries.push(entry);
     if (cluster.trace?.length !== undefined) this.eventCounts.push(cluster.trace.length);
     const { triggers: patterns = [], nemesisIntervalS } = scenario;
@@ -182,8 +198,9 @@ export class RoundSequence {
   }
 
   #next(faults: RoundFaults): GeneratorLike {
-    const next = this.#rounds[this.#entries.length];
-    if (next === undefined || !this.#mayBegin(next)) return null;
+    const waiting = this.#waiting;
+    while (waiting.length > 0 && this.#control.mayBeginRound?.(waiting[0]!) === false) waiting.shift();
+    if (waiting.length === 0 || this.#control.hasFailed()) return null;
     // In real time, the check of the history so far has taken a while.
     return this.#begin(faults, this.#system.cluster.time.nowNs());
   }

@@ -74,6 +74,16 @@ it.each([1, 2, 3, 4])(
   },
 );
 
+it('omits a round, and replays without it', async () => {
+  const outcome = await ran(
+    { ...RAFT, rounds: MIXED },
+    { mayBeginRound: ({ nemeses }) => nemeses[0] === 'packet' },
+  );
+  const { scenario, trace } = outcome;
+  expect(scenario.nemeses).toEqual(['partition', 'power', 'packet']);
+  expect((await run({ scenario, catalog })).trace.hash).toBe(trace.hash);
+});
+
 const PAUSES = Array(3).fill({ nemeses: ['pause'], nemesisIntervalS: 1, timeLimitS: 5 });
 
 it.each([

@@ -5,7 +5,6 @@ import { isSimulated, loadMsOf, type Scenario } from '../../core/scenario.ts';
 import type { RunTracker } from '../../engine/context.ts';
 import type { Progress } from '../../run.ts';
 import { duration, grouped, plural } from '../../text/format.ts';
-import { roundText } from '../../text/round.ts';
 import type { Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress-line.ts';
 
@@ -109,7 +108,7 @@ export class RunProgress implements RunTracker {
   #inRound(progress: Progress, runMs: number, opsPerSecond: number): string {
     return [
       `${this.#scenario.on} ${(runMs / 1000).toFixed(1)} s`,
-      roundText(this.#scenario, progress.roundCount?.()) ?? 'load',
+      progress.roundName?.() ?? 'load',
       `${grouped(opsPerSecond)} ops/s`,
       faultsText(progress),
     ].join('  ');

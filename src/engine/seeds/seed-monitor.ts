@@ -3,7 +3,6 @@ import type { Cluster } from '../../core/cluster.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { NS_PER_S } from '../../core/time.ts';
 import type { Progress, RunRequest } from '../../run.ts';
-import { roundText } from '../../text/round.ts';
 import type { SeedStatus } from '../../views/seed-status.ts';
 
 const STARTING = 'starting the nodes';
@@ -63,7 +62,7 @@ export class SeedMonitor {
     const { loadDelayS = 0, timeLimitS, nemeses } = this.#scenario!;
     const elapsedS = (nowNs - this.#beginNs) / NS_PER_S;
     if (elapsedS < loadDelayS) return 'warm-up';
-    const round = roundText(this.#scenario!, this.#progress.roundCount?.());
+    const round = this.#progress.roundName?.();
     if (round !== undefined) return round;
     if (elapsedS < loadDelayS + timeLimitS) return 'load';
     return nemeses.length === 0 ? 'finishing' : 'recovery';

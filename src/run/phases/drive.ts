@@ -130,7 +130,7 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
   if (activity !== undefined) activity.onEvent = () => interpreter.poll();
   options.onBegin?.({
     ...liveProgress(cluster, journal, counts, extendedFor),
-    roundCount: () => rounds?.spans.length ?? 0,
+    roundName: () => rounds?.currentName,
   });
   return interpreter;
 }
