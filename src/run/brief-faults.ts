@@ -8,7 +8,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { Generator, GeneratorLike } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Random } from '../core/random.ts';
-import { type Activity, OUTAGE_NS_MIN } from './adaptive/activity.ts';
+import type { Activity } from './adaptive/activity.ts';
 import { isCrashPoint } from './adaptive/kinds.ts';
 import { DELAY_NS, drawWait, dueNs } from './adaptive/wait.ts';
 import { firstFault, type OptionsOf } from './scheduled-faults.ts';
@@ -63,7 +63,7 @@ function cycle(
     const [servedNs] = activity.refresh().progressNs;
     const outageNs = (servedNs ?? timeNs) - downSinceNs;
     const isResting = timeNs < (servedNs ?? timeNs) + UPTIME_PER_DOWNTIME * outageNs;
-    options.onWait?.(outageNs > OUTAGE_NS_MIN && isResting, timeNs);
+    options.onWait?.(activity.isOutage(outageNs) && isResting, timeNs);
     if (servedNs === undefined) return Infinity;
     const restNs = Math.max(wait.undisturbedNs, UPTIME_PER_DOWNTIME * (servedNs - downSinceNs));
     // `dueNs` aims at an update in flight, or at the moment after its acknowledgement.

@@ -1,5 +1,5 @@
 /** Downtime under faults builds up a debt, which service pays off. See `outage-limit.ts`. */
-import { type Activity, OUTAGE_NS_MIN } from './adaptive/activity.ts';
+import type { Activity } from './adaptive/activity.ts';
 
 /** The seconds of service that pay for one second of downtime. The system is then up for 60% of the time. */
 const SERVICE_PER_OUTAGE = 1.5;
@@ -35,12 +35,13 @@ export class OutageDebt {
 
   /** When the debt would be paid, if the system served from now on. */
   paidNs(nowNs: number): number {
-    const { outages, downSinceNs } = this.#options.service.refresh();
+    const service = this.#options.service.refresh();
+    const { outages, downSinceNs } = service;
     for (; this.#countedOutages < outages.length; this.#countedOutages++) {
       const { fromNs, untilNs } = outages[this.#countedOutages]!;
       this.#paidNs = this.#paidAfter(fromNs, untilNs);
     }
-    return nowNs - downSinceNs > OUTAGE_NS_MIN ? this.#paidAfter(downSinceNs, nowNs) : this.#paidNs;
+    return service.isOutage(nowNs - downSinceNs) ? this.#paidAfter(downSinceNs, nowNs) : this.#paidNs;
   }
 
   #paidAfter(fromNs: number, untilNs: number): number {

@@ -22,7 +22,6 @@ import type { GeneratorEvent, GeneratorLike } from '../core/generator.ts';
 import type { Stretch } from '../core/generators/between.ts';
 import { Combinator, isStep, type NoStep, type Step, sooner } from '../core/generators/combinator.ts';
 import { lift } from '../core/generators/lift.ts';
-import { OUTAGE_NS_MIN } from './adaptive/activity.ts';
 import { isDistortion, ofKind } from './adaptive/kinds.ts';
 import type { FaultPacing } from './fault-pacing.ts';
 import { OutageDebt } from './outage-debt.ts';
@@ -119,8 +118,8 @@ class OutageLimit extends Combinator {
     const harmful = active.filter(({ f }) => !harmless.has(f));
     const expiryNs = (harmful[0]?.atMs ?? Infinity) * 1e6 + ageNsMax;
     const downNs = timeNs - pacing.service.downSinceNs;
-    const isDown = downNs > OUTAGE_NS_MIN;
-    if (downNs > limitNs) rest.resumeNs = undefined;
+    const isDown = pacing.service.isOutage(downNs);
+    if (isDown && downNs > limitNs) rest.resumeNs = undefined;
     if (!isDown && harmful.length === 0) rest.resumeNs ??= debt.paidNs(timeNs);
     const resumeNs = harmful.length === 0 ? rest.resumeNs! : Math.min(debt.paidNs(timeNs), expiryNs);
     if (!isDown && timeNs >= resumeNs) {

@@ -66,7 +66,6 @@ export function findingLines(result: RunResult, paint: Painter, isVerbose = true
       ...reasonLines(result, paint),
       ...failingRoundLines(result),
       ...faultLines(result),
-      ...delayLines(delayTotals(result.evidence?.faultDelays)),
     ];
   return [
     headline(result, paint),
@@ -269,6 +268,7 @@ export function activityLines(result: RunResult): string[] {
     probes ? labelled('probes', counts) : labelled('operations', `${counts}; ${rate} ops/s`),
     ...fittedLoadLines(result),
     ...faultLines(result),
+    ...delayLines(delayTotals(result.evidence?.faultDelays)),
     ...failoverLines(result),
     labelled('time', time),
   ];

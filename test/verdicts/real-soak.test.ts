@@ -24,6 +24,7 @@ import { run } from '../../src/run.ts';
 import { readRun } from '../../src/store/stored-run.ts';
 import { Painter } from '../../src/text/painter.ts';
 import { runJson } from '../../src/text/run-json.ts';
+import { findingLines } from '../../src/text/run.ts';
 import { searchLines } from '../../src/text/search.ts';
 import { soakJson, soakLines } from '../../src/text/soak.ts';
 import { ManualClock } from '../inline-workers.ts';
@@ -428,6 +429,7 @@ it('every summary says for how long faults were withheld', async () => {
   ]);
   const text = `faults were withheld for ${(withheldMs / 1000).toFixed(1)} s`;
   expect(soakLines(soaked, new Painter(false), false).join('\n')).toContain(text);
+  expect(findingLines(stored.result, new Painter(false)).join('\n')).toContain(text);
   expect(JSON.stringify(provenanceFacts(stored.result))).toContain(text);
 });
 

@@ -7,8 +7,9 @@ import type { LogLine } from '../../core/log-line.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { TimeSpan } from '../../core/verdict/verdict.ts';
 
-/** A shorter wait for an update is latency. */
-export const OUTAGE_NS_MIN = 500e6;
+/** A shorter wait for an update is latency. So is one below this multiple of the recent latencies. */
+const OUTAGE = { nsMin: 500e6, latencies: 3 } as const;
+const LATENCY_SAMPLES = 256;
 /** A line that a program logs more often than this says nothing about a change of its state. */
 const ROUTINE_NS = 300e6;
 /** Bounds the table if a program puts values into its log lines. */
@@ -42,7 +43,7 @@ export class Activity {
   latencyNs = 0;
   /** Updates have been failing or waiting since this time. Each served update resets it to infinity. */
   unservedSinceNs = Infinity;
-  /** The past periods of `downSinceNs` that lasted longer than `OUTAGE_NS_MIN`. */
+  /** The past periods of `downSinceNs` that `isOutage` has accepted. */
   readonly outages: TimeSpan[] = [];
   /** The longest time from a fault or a heal, or from the start of the load, to the end of an outage. */
   recoveryNsMax = 0;
@@ -57,6 +58,10 @@ export class Activity {
   readonly #loggedNs = new Map<string, number>();
   /** Like `unservedSinceNs`, for operations of any kind. */
   #silentSinceNs = Infinity;
+  /** A ring of the latest successful updates' latencies. */
+  readonly #latenciesNs = new Float64Array(LATENCY_SAMPLES);
+  #latencyCount = 0;
+  #outageNsMin: number | undefined;
   #next = 0;
 
   constructor(history: History, nodes: readonly NodeId[], concurrency: number) {
@@ -90,6 +95,17 @@ export class Activity {
   /** Reads count too, because clients whose reads hang send no update that could show the outage. */
   get downSinceNs(): number {
     return Math.min(this.unservedSinceNs, this.#silentSinceNs);
+  }
+
+  /**
+   * Whether such a time without service is an outage. A system that responds in batches, as at its
+   * checkpoints, always has gaps. The operations that an outage has held up can be most of the latest ones,
+   * so the lower quartile stands for the normal latency.
+   */
+  isOutage(durationNs: number): boolean {
+    if (durationNs <= OUTAGE.nsMin) return false;
+    this.#outageNsMin ??= OUTAGE.latencies * this.#latenciesNs.toSorted()[LATENCY_SAMPLES / 4]!;
+    return durationNs > this.#outageNsMin;
   }
 
   /** The node that accepted the latest update, if others refuse them: a leader, whatever it is called. */
@@ -135,6 +151,8 @@ export class Activity {
     endpoint.updatedNs = Math.max(endpoint.updatedNs, invokedNs);
     this.acknowledgedNs = timeNs;
     this.latencyNs = timeNs - invokedNs;
+    this.#latenciesNs[this.#latencyCount++ % LATENCY_SAMPLES] = this.latencyNs;
+    this.#outageNsMin = undefined;
     if (invokedNs <= this.faultNs || this.progressNs.push(timeNs) > 1) return;
     // The first update after a fault makes what the other nodes know stale.
     for (const each of this.endpoints) {
@@ -149,7 +167,7 @@ export class Activity {
     if (isUpdate) this.unservedSinceNs = Infinity;
     // After a read, the outage continues from the first update that is still unserved.
     const untilNs = Math.min(timeNs, this.downSinceNs);
-    if (untilNs <= fromNs || timeNs - fromNs <= OUTAGE_NS_MIN) return;
+    if (untilNs <= fromNs || !this.isOutage(timeNs - fromNs)) return;
     this.outages.push({ fromNs, untilNs });
     this.recoveryNsMax = Math.max(this.recoveryNsMax, untilNs - Math.max(fromNs, this.faultNs));
   }
