@@ -27,7 +27,7 @@ export function startLoader(role: string): Import {
   const cache = new CodeCache(cacheFile(role));
   const loader = new ModuleLoader({
     root: ROOT,
-    table: new ModuleTable(new URL('bundle/modules.txt', ROOT), convertLazily),
+    table: moduleTable(),
     cache,
     beforeOutsideFile: () => entryPoints.shareWithImport(),
   });
@@ -37,6 +37,21 @@ export function startLoader(role: string): Import {
   Object.defineProperty(globalThis, Symbol.for(LOADER_KEY), { value: running });
   process.on('exit', running.saveCodeCache);
   return (url) => loader.import(url.href) as Promise<never>;
+}
+
+/**
+ * For the process of a real node. It has no code cache, because a node must leave no file behind. A user's
+ * module reaches a node as a bundle with its own copy of the SDK, so no entry point is shared.
+ */
+export function startNodeLoader(): Import {
+  if (process.sourceMapsEnabled) return importWithNode;
+  const cache = new CodeCache(undefined);
+  const loader = new ModuleLoader({ root: ROOT, table: moduleTable(), cache, beforeOutsideFile() {} });
+  return (url) => loader.import(url.href) as Promise<never>;
+}
+
+function moduleTable(): ModuleTable {
+  return new ModuleTable(new URL('bundle/modules.txt', ROOT), convertLazily);
 }
 
 const convertLazily: typeof convert = (source) =>

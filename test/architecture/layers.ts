@@ -79,7 +79,7 @@ export const LAYERS: readonly Layer[] = [
     files: /^src\/run[./]/,
     imports: [...DEPLOYMENTS, 'deployments', 'catalog', 'inputs'],
   },
-  { name: 'host', files: /^src\/host[./]/, imports: [...ENV, 'real', 'catalog'] },
+  { name: 'host', files: /^src\/host[./]/, imports: [...ENV, 'real', 'catalog', 'startup'] },
   { name: 'text', files: /^src\/text\//, imports: ['core', 'views', 'rca'] },
   { name: 'engine', files: /^src\/engine\//, imports: [...ENGINE, 'node', 'startup'] },
   { name: 'api', files: /^src\/api\//, imports: [...ENGINE, 'engine'] },

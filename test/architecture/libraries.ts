@@ -78,11 +78,12 @@ const LAYERS = [
 /** Where `node:*` may be imported. */
 const MACHINE = new RegExp(`^(reports|targets/external|src/(${LAYERS.join('|')}))[-./]`);
 /** Files that every simulated run loads. */
-const STARTS = ['src/cli.ts', 'src/run.ts', 'src/host.ts'];
+const STARTS = ['src/cli.ts', 'src/run.ts', 'src/host.ts', 'src/host/main.ts'];
 /** Files that run on nodes. Containers and SSH hosts get the compiled code without any npm package. */
 const ON_NODES = [
   'src/index.ts',
   'src/host.ts',
+  'src/host/main.ts',
   'src/host/gateway.ts',
   'src/host/operate.ts',
   'src/host/standalone.ts',

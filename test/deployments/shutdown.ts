@@ -108,7 +108,14 @@ export function installationTest(on: string, more = () => ({})) {
   it('a program on Env starts from another installation', { timeout: TIMEOUT_MS }, async () => {
     const installation = mkdtempSync(path.join(tmpdir(), 'installation-'));
     onTestFinished(() => rmSync(installation, { recursive: true, force: true }));
-    for (const part of ['package.json', 'dist/checkers', 'dist/src', 'dist/targets', 'dist/workloads'])
+    for (const part of [
+      'package.json',
+      'dist/bundle',
+      'dist/checkers',
+      'dist/src',
+      'dist/targets',
+      'dist/workloads',
+    ])
       cpSync(path.join(import.meta.dirname, '../..', part), path.join(installation, part), {
         recursive: true,
         filter: (source) => !/\.(map|d\.ts)$/.test(source),

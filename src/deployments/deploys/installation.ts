@@ -6,6 +6,7 @@ import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import type { ModulePaths } from '../linux/modules.ts';
+import { LOADER_FILES } from '../linux/paths.ts';
 
 const HOST = 'dist/src/host.js';
 /** What a node's process can load. */
@@ -33,6 +34,9 @@ export function previousInstallation(
   const installFolder = join(runDir, 'previous');
   const filter = (path: string): boolean => /\.js(on)?$/.test(path) || statSync(path).isDirectory();
   for (const part of PARTS) cpSync(join(from, part), join(installFolder, part), { recursive: true, filter });
+  // The nodes of an older release have no loader.
+  for (const file of LOADER_FILES.filter((each) => existsSync(join(from, each))))
+    cpSync(join(from, file), join(installFolder, file));
   return { installFolder };
 }
 

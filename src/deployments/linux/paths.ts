@@ -19,6 +19,9 @@ export const WATCHDOG_PATH = compiledPath(
 export const AGENT_PATH = compiledPath(fileURLToPath(new URL('./agent.ts', import.meta.url)));
 export const REAPER_PATH = compiledPath(fileURLToPath(new URL('./cleanup/reaper.ts', import.meta.url)));
 
+/** What `HOST_PATH` needs besides the compiled modules: its loader and that loader's table. */
+export const LOADER_FILES: readonly string[] = ['dist/bundle/startup.js', 'dist/bundle/modules.txt'];
+
 /** The compiled path of one of our source files. The argument may already be under `dist`. */
 export function compiledPath(source: string): string {
   const inside = relative(source.startsWith(DIST + sep) ? DIST : ROOT, source);

@@ -11,7 +11,8 @@ it('the gaps of a system that responds in batches are no outages, but a far long
     for (const batchS of batchesS)
       for (const type of ['invoke', 'ok']) {
         if (type === 'ok') nowNs += batchS * 1e9;
-        for (const process of processes) history.append({ type, process, f: 'write', value: 1, timeNs: nowNs });
+        for (const process of processes)
+          history.append({ type, process, f: 'write', value: 1, timeNs: nowNs });
       }
     return activity.refresh().outages.length - before;
   };

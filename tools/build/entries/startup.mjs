@@ -1,2 +1,2 @@
-/** The loader of the command and its workers. Node has to load it, and one file takes the least time. */
-export { importWithNode, startLoader } from '../../../dist/src/startup.js';
+/** The loader of the command, its workers and real nodes. Node has to load it, and one file is fastest. */
+export { importWithNode, startLoader, startNodeLoader } from '../../../dist/src/startup.js';
