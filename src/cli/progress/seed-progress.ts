@@ -63,7 +63,7 @@ export class SeedProgress implements SeedTracker {
     const count = `seeds ${grouped(this.#done)}${seeds === null ? '' : `/${grouped(seeds)}`}`;
     const elapsed = duration(wallMs) + (budgetMs === null ? '' : ` of ${duration(budgetMs)}`);
     const running = this.#running === null ? [] : [runningSeedText(this.#running)];
-    running.push(...this.#runs().map((progress) => `[${faultsText(progress)}]`));
+    running.push(...this.#runs().map(clusterText));
     if (this.#done === 0) return [count, elapsed, ...running].join('  ');
     const leftMs = seeds === null || budgetMs !== null ? null : (wallMs / this.#done) * (seeds - this.#done);
     const perSecond = (this.#done * 1000) / wallMs;
@@ -77,4 +77,9 @@ export class SeedProgress implements SeedTracker {
       leftMs === null ? elapsed : `${duration(leftMs)} left`,
     ].join('  ');
   }
+}
+
+function clusterText(progress: Progress): string {
+  const round = progress.roundName?.();
+  return `[${round === undefined ? '' : `${round}: `}${faultsText(progress)}]`;
 }

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { SeedProgress } from './seed-progress.ts';
+
+it('the line shows the round and the faults of each overlapping cluster', () => {
+  const lines: string[] = [];
+  const terminal = { isLive: true, live: (line) => lines.push(line) };
+  const progress = new SeedProgress({ seeds: 4, budgetMs: null }, terminal);
+  progress.watch(() => [
+    { roundName: () => 'round 2', activeFaults: () => [{ f: 'kill', nodes: ['n1'] }] },
+    { nowNs: () => 3e9, activeFaults: () => [], faultDelay: () => ({ kind: 'withheld', fromNs: 1e9 }) },
+  ]);
+  progress.phase('seed 2: starting the containers');
+  progress.end();
+  expect(lines.join('\n')).toContain('[round 2: kill n1]  [faults withheld for 2 s]');
+});
