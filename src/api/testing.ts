@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
 import { terminalText } from '../core/escaping/terminal-text.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
+import { ROUNDS_MAX } from '../core/scenario-rounds.ts';
 import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
@@ -57,6 +58,8 @@ export interface TestedSeeds extends Omit<Tested, 'seed'> {
   readonly search?: 'guided' | 'random';
   /** False: a real soak with `budgetS` does not search the simulator for failures to try. */
   readonly scout?: boolean;
+  /** Recipes in turn on one cluster. Default: with `budgetS`, enough to outweigh its boot; otherwise 1. */
+  readonly roundsPerSeed?: number;
 }
 
 /**
@@ -97,14 +100,24 @@ export async function soak({
   seeds = budgetS === undefined ? SEEDS : Infinity,
   firstSeed = 0,
   search,
-  scout: scouts = true,
+  scout = true,
+  roundsPerSeed,
   ...tested
 }: TestedSeeds): Promise<TestOutcome> {
   if (!(seeds >= 1)) throw new BadInputError('bad-option', `seeds must be at least 1, not ${seeds}`);
   if (budgetS !== undefined && !(budgetS > 0))
     throw new BadInputError('bad-option', `budgetS must be above 0, not ${budgetS}`);
+  if (roundsPerSeed !== undefined && !(roundsPerSeed >= 1 && roundsPerSeed <= ROUNDS_MAX))
+    throw new BadInputError(
+      'bad-option',
+      `roundsPerSeed must be from 1 to ${ROUNDS_MAX}, not ${roundsPerSeed}`,
+    );
   const budgetMs = budgetS && budgetS * 1000;
-  return execute(tested, { open: 'sampled', search, firstSeed, seeds, budgetMs, scouts });
+  const options = {
+    scouts: scout,
+    roundsPerSeed: roundsPerSeed ?? (budgetS === undefined ? 1 : 'fitted'),
+  } as const;
+  return execute(tested, { open: 'sampled', search, firstSeed, seeds, budgetMs, ...options });
 }
 
 /** Options of `checkFix`. */
@@ -140,7 +153,10 @@ export async function checkFix(
 
 async function execute(
   { target, bug = null, runsDir = RUNS_DIR, signal, ...options }: Tested,
-  range: Pick<SoakRequest, 'open' | 'search' | 'firstSeed' | 'seeds' | 'budgetMs' | 'scouts'>,
+  range: Pick<
+    SoakRequest,
+    'open' | 'search' | 'firstSeed' | 'seeds' | 'budgetMs' | 'scouts' | 'roundsPerSeed'
+  >,
 ): Promise<TestOutcome> {
   const input = { ...options, target: nameOf(target), bug: bug === null ? null : nameOf(bug) };
   const recording = { runsDir, report: isSimulated({ on: input.on ?? DEFAULTS.on }) };
