@@ -1,10 +1,11 @@
 """Registers on PySyncObj, behind HTTP. Reads go through the log too. Usage: syncobj.py HOST PEER,PEER"""
 import json
 import os
+import queue
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from pysyncobj import SyncObj, SyncObjConf, SyncObjConsumer, SyncObjException, replicated
+from pysyncobj import FAIL_REASON, SyncObj, SyncObjConf, SyncObjConsumer, SyncObjException, replicated
 
 
 class Registers(SyncObjConsumer):
@@ -41,6 +42,15 @@ class Handler(BaseHTTPRequestHandler):
         if raft._isLeader():
             os._exit(0)
         self.reply(200, {})
+
+    def do_PATCH(self) -> None:
+        """Serves /add/HOST and /remove/HOST. A late reply to the library's own syncobj_admin kills the Raft thread."""
+        _, change, member = self.path.split('/')
+        errors: queue.Queue[int] = queue.Queue()
+        request = raft.addNodeToCluster if change == 'add' else raft.removeNodeFromCluster
+        request(f'{member}:4321', lambda _, error: errors.put(error))
+        error = errors.get()
+        self.reply(200 if error == FAIL_REASON.SUCCESS else 500, {'error': error})
 
     def do_POST(self) -> None:
         operation = json.loads(self.rfile.read(int(self.headers['content-length'])))

@@ -9,9 +9,8 @@ leader: { request: GET /, expect: { body: { leads: true } } }
 isMember: { request: GET /, on: leader, contains: '{host}' }
 leave:
   - { request: DELETE / } # a leader rejects its own removal
-  # syncobj_admin exits with 0 whatever the response is.
-  - { run: 'syncobj_admin -conn {peer.host}:4321 -remove {host}:4321', on: peer, contains: SUCCESS }
-beforeJoin: { run: 'syncobj_admin -conn {peer.host}:4321 -add {host}:4321', on: peer, contains: SUCCESS }
+  - { request: 'PATCH /remove/{host}', on: leader }
+beforeJoin: { request: 'PATCH /add/{host}', on: leader }
 maintenance:
   compact: { request: PUT / }
 clients:
