@@ -492,6 +492,8 @@ export interface Cluster extends SeparateEvidence {
   readonly triggers?: TriggerSource | undefined;
   /** Whether the machine of a real run has just had too little CPU for the load. */
   readonly isSaturated?: boolean;
+  /** The share of that machine's CPU time that has just been in use. */
+  readonly busyRatio?: number;
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
   /** After `close`: the traffic of a real cluster, if that was recorded. */

@@ -11,6 +11,8 @@ export interface Progress {
   isStarting?(): boolean;
   /** See `Cluster.isSaturated`. */
   isSaturated?(): boolean;
+  /** See `Cluster.busyRatio`. */
+  busyRatio?(): number;
   /** See `Cluster.awaitedNodes`. */
   awaitedNodes?(): readonly string[];
   /** The nemeses that have got make-up faults after the time limit so far. */
@@ -37,6 +39,7 @@ export function liveProgress(
     nowNs: () => cluster.time.nowNs(),
     isStarting: () => cluster.isStarting?.() ?? false,
     isSaturated: () => cluster.isSaturated ?? false,
+    busyRatio: () => cluster.busyRatio ?? 0,
     awaitedNodes: () => cluster.awaitedNodes?.() ?? [],
     extendedFor,
     pending() {

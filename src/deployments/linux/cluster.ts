@@ -203,6 +203,10 @@ export class RealCluster implements Cluster {
     return this.#cpuWatch?.starved ?? [];
   }
 
+  get busyRatio(): number {
+    return this.#cpuWatch?.busyRatio ?? 0;
+  }
+
   get isSaturated(): boolean {
     return this.#cpuWatch?.isSaturated ?? false;
   }

@@ -26,6 +26,8 @@ export class CpuWatch {
   readonly starved: TimeSpan[] = [];
   /** Whether the run lacked CPU in the latest period, whichever program used it. */
   isSaturated = false;
+  /** The share of the cores' time that was in use in the latest period; 0 if that is unknown. */
+  busyRatio = 0;
   #eventLoop = performance.eventLoopUtilization();
   readonly #measure: () => CpuUsage | undefined;
   readonly #nowNs: () => number;
@@ -57,6 +59,7 @@ export class CpuWatch {
       usage !== undefined &&
       usage.idleRatio < SATURATION.idleRatioMax &&
       usage.longestWaitNs > SATURATION.waitRatioMin * periodNs;
+    this.busyRatio = 1 - (usage?.idleRatio ?? 1);
     this.isSaturated = areCoresSaturated || utilization > SATURATION.eventLoopRatioMin;
   }
 

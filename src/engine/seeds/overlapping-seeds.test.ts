@@ -13,7 +13,7 @@ function playedSoak(limit = {}) {
     vi.useRealTimers();
     rmSync(runsDir, { recursive: true });
   });
-  const machine = { isSaturated: false, freeBytes: 100 };
+  const machine = { isSaturated: false, busyRatio: 0.1, freeBytes: 100 };
   const deadline = new AbortController();
   const [started, delivered, seeds, sharedMs] = [[], [], [], []];
   const run = ({ spec: { seed } }, { observer, signal }) =>
@@ -33,11 +33,14 @@ function playedSoak(limit = {}) {
   const overlap = { seedsMax: 3, ...limit, run, freeBytes: () => machine.freeBytes };
   const context = { ...quietContext(), clock: { nowMs: () => Date.now() } };
   const done = new OverlappingSeeds(loop, overlap, context).run();
-  const wait = () => vi.advanceTimersByTimeAsync(5000);
+  const wait = () => vi.advanceTimersByTimeAsync(7000);
   async function begin(...numbers) {
     for (const seed of numbers) {
       await vi.advanceTimersByTimeAsync(0);
-      seeds[seed].tracker.begin({ isSaturated: () => machine.isSaturated });
+      seeds[seed].tracker.begin({
+        isSaturated: () => machine.isSaturated,
+        busyRatio: () => machine.busyRatio,
+      });
       await wait();
     }
   }
@@ -70,13 +73,24 @@ it('starts the first seed alone and then two at a time, up to the limit and unti
   expect(delivered).toEqual([1, 3, 0, 2]);
 });
 
-it.each([{ isSaturated: true }, { freeBytes: 70 }])('adds no seed on a machine with %j', async (lack) => {
-  const { machine, started, wait, begin, end } = playedSoak();
-  await wait();
-  Object.assign(machine, lack);
-  await begin(0);
-  expect(started).toEqual([0]);
-  await end(0, true);
+it.each([{ isSaturated: true }, { busyRatio: 0.4 }, { freeBytes: 70 }])(
+  'adds no seed on a machine with %j',
+  async (lack) => {
+    const { machine, started, wait, begin, end } = playedSoak();
+    await wait();
+    Object.assign(machine, lack);
+    await begin(0);
+    expect(started).toEqual([0]);
+    await end(0, true);
+    expect(started).toEqual([0, 1]);
+  },
+);
+
+it('measures each new seed before it adds another', async () => {
+  const { started, seeds } = playedSoak();
+  await vi.advanceTimersByTimeAsync(0);
+  seeds[0].tracker.begin({ busyRatio: () => 0.3 * started.length });
+  await vi.advanceTimersByTimeAsync(60_000);
   expect(started).toEqual([0, 1]);
 });
 

@@ -23,7 +23,9 @@ import type { SeedJob, SeedLoop, SeedOutcome } from './seed-loop.ts';
 /** A cluster measures its saturation once in this time. */
 const POLL_MS = 1000;
 /** A load that is fitted to the machine saturates it only now and then, so one look proves no room. */
-const UNSATURATED_POLLS_MIN = 3;
+const POLLS = { min: 3, max: 10 } as const;
+/** The rest of the CPU is for the moments in which several clusters restart nodes at once. */
+const BUSY_RATIO_MAX = 0.75;
 /** About half of a start is the wait for health checks. */
 const STARTS_MAX = 2;
 /** The free memory must suffice for this many more seeds, because those in flight may still grow. */
@@ -74,8 +76,8 @@ export class OverlappingSeeds<Job extends SeedJob> {
   #idleFreeBytes = 0;
   /** The most memory that the seeds in flight have used on average. */
   #seedBytes = 0;
-  /** The latest looks in a row at which seeds were under load, and none of them lacked CPU. */
-  #unsaturatedPolls = 0;
+  /** The machine's use of CPU at the latest looks, since a seed last started or lacked CPU. */
+  #busyRatios: number[] = [];
   #sharedUntilMs = 0;
   #mustProbe: boolean;
   #isStopped = false;
@@ -126,8 +128,10 @@ export class OverlappingSeeds<Job extends SeedJob> {
 
   #measureCpu(): void {
     const loaded = this.#loaded;
-    if (loaded.some((progress) => progress.isSaturated?.())) this.#unsaturatedPolls = 0;
-    else if (loaded.length > 0) this.#unsaturatedPolls++;
+    if (loaded.length === 0) return;
+    const busyRatio = Math.max(...loaded.map((progress) => progress.busyRatio?.() ?? 0));
+    const isSaturated = loaded.some((progress) => progress.isSaturated?.());
+    this.#busyRatios = isSaturated ? [] : [...this.#busyRatios, busyRatio].slice(-POLLS.max);
   }
 
   #shareTime(): void {
@@ -149,7 +153,10 @@ export class OverlappingSeeds<Job extends SeedJob> {
     const loadedCount = this.#loaded.length;
     // Only a seed under load measures the machine. The first one has also built what the others share.
     if (loadedCount === 0 || flights.length - loadedCount >= STARTS_MAX) return false;
-    if (this.#unsaturatedPolls < UNSATURATED_POLLS_MIN) return false;
+    const ratios = this.#busyRatios;
+    if (ratios.length < POLLS.min) return false;
+    const ratioPerSeed = ratios.reduce((sum, each) => sum + each) / ratios.length / flights.length;
+    if (ratioPerSeed * (flights.length + 1) > BUSY_RATIO_MAX) return false;
     return this.#freeBytes() > SPARE_SEEDS * this.#seedBytes;
   }
 
@@ -172,6 +179,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
     const { job } = next;
     const neighborCount = this.#flights.size;
     this.#shareTime();
+    this.#busyRatios = [];
     if (neighborCount === 0) this.#idleFreeBytes = this.#freeBytes();
     for (const other of this.#flights.keys())
       other.neighborCount = Math.max(other.neighborCount, neighborCount);
