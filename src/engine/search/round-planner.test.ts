@@ -28,7 +28,7 @@ function searched({
     const rounds = outcome(planned);
     const result = {
       valid: true,
-      scenario: { nemeses: ['kill'], timeLimitS: 6 },
+      scenario: { nemeses: recipeNamed(planned[0].recipe).isFaultFree ? [] : ['kill'], timeLimitS: 6 },
       counts: { ok: 1 },
       bootEvents,
       events: rounds.reduce((sum, { events }) => sum + events, bootEvents),
@@ -92,5 +92,7 @@ it('fills a short real budget with one seed, and leaves out what is too long', (
 });
 
 it('gives a real seed three times its measured overhead if the budget is long', () => {
-  expect(lengths(searched({ real: REAL, seeds: 2 }))).toEqual([1, 4]);
+  const { lives } = searched({ real: REAL, seeds: 3 });
+  // The burst shows no recovery, so the second seed assumes 15 s. It then measures 8 s.
+  expect(lives.map(({ length }) => length).slice(1)).toEqual([8, 4]);
 });

@@ -10,6 +10,7 @@
  * On a real deployment the cost is wall time, and the boot includes the last recovery and the final reads.
  */
 
+import { endsBeforeTimeLimit } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { type SeedResult, testedMs } from '../../views/seed.ts';
@@ -45,9 +46,11 @@ export class RoundPlanner {
 
   /** `recipes` are those that the seed has run. */
   add(result: SeedResult, wallMs: number, recipes: readonly Recipe[]): void {
-    const { events = 0, bootEvents } = result;
+    const { events = 0, bootEvents, scenario } = result;
     if (result.counts.ok === 0) return;
     if (this.#options.isReal) {
+      // Only a seed whose faults last until its time limit shows what the recovery adds.
+      if (scenario.nemeses.length === 0 || endsBeforeTimeLimit(scenario)) return;
       this.#bootCost = Math.min(this.#bootCost, Math.max(0, wallMs - testedMs(result)) / 1000);
     } else if (bootEvents !== undefined) {
       this.#bootCost = Math.min(this.#bootCost, bootEvents);
@@ -65,6 +68,8 @@ export class RoundPlanner {
       const declared = planned.reduce((sum, { cost }) => sum + cost, 0);
       return declared * this.#testedCost < TESTED_PER_BOOT * this.#bootCost * this.#declaredCost;
     }
+    // A recipe is much shorter as a round than as a seed, so two rounds try more in less time.
+    if (planned.length === 1) return true;
     const [testedS, bootS] = [plannedS(planned, failoverS), this.#realBootS];
     const restS = (budget?.leftMs ?? Infinity) / 1000 - bootS - testedS;
     // The rest of the budget goes to this seed if another would spend most of it on its boot.

@@ -51,7 +51,13 @@ import { Ledger } from './ledger.ts';
 import { openOptions } from './open-options.ts';
 import { operatorFacts } from './operator-recipes.ts';
 import { RareCalls } from './rare-calls.ts';
-import { canShorten, expectedSeedS, type RealDeployment, unmetNeeds } from './real-deployment.ts';
+import {
+  canShorten,
+  expectedRoundS,
+  expectedSeedS,
+  type RealDeployment,
+  unmetNeeds,
+} from './real-deployment.ts';
 import type { Choice, Recipe, SystemFacts } from './recipe.ts';
 import { recipeName } from './recipe-name.ts';
 import { BRANCH_RECIPE, BURST_RECIPE, FAILOVER_RECIPE, recipeNamed } from './recipes.ts';
@@ -120,9 +126,16 @@ export class Search {
     this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
     this.#real = real;
     this.#selected = selected;
-    this.#ledger = new Ledger(workloadCount, real && !real.overlaps ? expectedSeedS : undefined);
     if (roundsPerSeed !== 1 && allowsRounds(input, target))
       this.#planner = new RoundPlanner({ roundsPerSeed, isReal: real !== undefined, budget: real?.budget });
+    const expectedS = (recipe: Recipe): number =>
+      this.#planner && canShareCluster(recipe, recipe) ? expectedRoundS(recipe, 0) : expectedSeedS(recipe);
+    this.#ledger = new Ledger(workloadCount, this.#countsWallTime ? expectedS : undefined);
+  }
+
+  /** A seed with rounds seldom waits, so its wall time is its cost even beside other seeds. */
+  get #countsWallTime(): boolean {
+    return this.#real !== undefined && (!this.#real.overlaps || this.#planner !== undefined);
   }
 
   /** No soak repeats the seeds of a real one, so each of those can depend on all outcomes so far. */
@@ -265,7 +278,7 @@ export class Search {
 
   #costOf(recipe: Recipe, events: number | undefined, wallMs: number): number {
     if (this.#real === undefined) return events ?? 0;
-    return this.#real.overlaps ? recipe.cost * COST_SCALE : wallMs;
+    return this.#countsWallTime ? wallMs : recipe.cost * COST_SCALE;
   }
 
   /** A round counts only if one of its faults took effect. One that never began is still due. */
