@@ -23,9 +23,13 @@ export function roundOfScenario(scenario: Scenario, recipe?: string): ScenarioRo
 
 /** The scenario that runs one round alone, on a new cluster. */
 export function scenarioOfRound(scenario: Scenario, round: ScenarioRound): Scenario {
-  const { rounds: _rounds, preparedFor: _prepared, ...shared } = scenario;
   const { recipe: _recipe, ...own } = round;
-  return { ...shared, ...own };
+  return { ...sharedByRounds(scenario), ...own };
+}
+
+/** What is left of a scenario without its rounds, for a caller that gives it other faults. */
+export function sharedByRounds({ rounds: _rounds, preparedFor: _prepared, ...shared }: Scenario): Scenario {
+  return shared;
 }
 
 /** Each round as a scenario of its own, or the scenario itself if it has no rounds. */

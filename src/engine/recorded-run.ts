@@ -46,7 +46,10 @@ export interface Recording {
 
 export interface RecordingRequest
   extends Recording,
-    Pick<RunRequest, 'planUse' | 'endsAtFailure' | 'mayBeginRound' | 'onCluster' | 'onBegin'> {
+    Pick<
+      RunRequest,
+      'planUse' | 'endsAtFailure' | 'mayBeginRound' | 'requiresAllRounds' | 'onCluster' | 'onBegin'
+    > {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
   readonly plan?: Plan;
@@ -143,6 +146,7 @@ async function record(
     series: context.series,
     longerRecoveries,
     endsAtFailure: given.endsAtFailure,
+    requiresAllRounds: given.requiresAllRounds,
     mayBeginRound: (round) => given.mayBeginRound?.(round) !== false,
     recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
     onCluster(started) {

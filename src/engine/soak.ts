@@ -40,7 +40,7 @@ import { areOpen } from './search/open-options.ts';
 import { realDeployment } from './search/real-deployment.ts';
 import { recipeName } from './search/recipe-name.ts';
 import { RECIPES } from './search/recipes.ts';
-import type { RoundsPerSeed } from './search/round-planner.ts';
+import { allowsRounds, type RoundsPerSeed } from './search/round-planner.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { overlapLimit } from './seeds/overlap-limit.ts';
@@ -282,9 +282,10 @@ async function runsAllWorkloads(
 
 /** Validates what can be validated before the first seed. */
 async function planSoak(
-  { input, open, search, recipes = [], firstSeed, seeds, budgetMs, workers, recording }: SoakRequest,
+  request: SoakRequest,
   context: Context,
 ): Promise<{ readonly subject: SoakSubject; readonly execution: Execution; readonly isGuided: boolean }> {
+  const { input, open, search, recipes = [], firstSeed, seeds, budgetMs, workers, recording } = request;
   if (search !== undefined && !SEARCHES.includes(search))
     throw new BadInputError('unknown-name', unknownName('search', String(search), SEARCHES));
   const names = RECIPES.map(({ name }) => name);
@@ -298,6 +299,11 @@ async function planSoak(
   await noteRetiredSettings(input, context);
   await noteUnusedStartTimeout(input, context);
   const { deployment, target: found } = await assemble(first, catalog);
+  const isGuided = open === 'sampled' && search !== 'random';
+  if (Number(request.roundsPerSeed) > 1 && !(isGuided && allowsRounds(input, found.plugin)))
+    context.observer.note(
+      'faultline: --rounds-per-seed has no effect; rounds need a guided search that chooses its time limits',
+    );
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;
   const otherWorkloads =
@@ -317,7 +323,6 @@ async function planSoak(
     hasCodeCoverage,
     jobs: 1,
   };
-  const isGuided = open === 'sampled' && search !== 'random';
   if (deployment.deterministic !== true) {
     const limit = await overlapLimit(first, workers, context);
     const seedsMax = Math.min(seeds, limit.seedsMax);

@@ -5,6 +5,7 @@ import { type FailoverNotes, mergedSummary, type UntestedFailover } from '../cor
 import { isFaultOfKind } from '../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
+import { sharedByRounds } from '../core/scenario-rounds.ts';
 import { NS_PER_MS } from '../core/time.ts';
 import { DEPOSING_KINDS, HOLD_S_MAX } from './held-fault.ts';
 import { reproduceCommand } from './reproduce.ts';
@@ -49,7 +50,7 @@ function hitsLeader({ nodes, atMs }: FaultRecord, { node, fromMs, untilMs }: Lea
 
 /** The scenario's system and load, with one held fault in place of its own faults. */
 function holdingCommand(scenario: Scenario, { nemesis }: FaultRecord, faultMs: number): string {
-  const { schedule: _schedule, quiet: _quiet, transfer: _transfer, ...system } = scenario;
+  const { schedule: _schedule, quiet: _quiet, transfer: _transfer, ...system } = sharedByRounds(scenario);
   return reproduceCommand({
     ...system,
     pace: 'failover',

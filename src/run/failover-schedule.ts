@@ -8,6 +8,7 @@ import type { FailoverBound } from '../core/liveness/declared-bounds.ts';
 import { DEFAULT_BOUND_MS } from '../core/liveness/excuses.ts';
 import type { NodeId } from '../core/node.ts';
 import { isSimulated, nodeIds, type Scenario } from '../core/scenario.ts';
+import { sharedByRounds } from '../core/scenario-rounds.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { reproduceCommand } from './reproduce.ts';
 import { DEFAULTS, defaultIntervalS } from './resolve.ts';
@@ -73,7 +74,8 @@ export function failoverTest(
 export function failoverCommand(scenario: Scenario, bound: FailoverBound): string | undefined {
   const test = failoverTest(scenario, [bound], FAILOVER_FAULTS);
   if (test === undefined) return undefined;
-  const { pace: _pace, quiet: _quiet, recoveryRate: _rate, shortRecovery: _short, ...system } = scenario;
+  const shared = sharedByRounds(scenario);
+  const { pace: _pace, quiet: _quiet, recoveryRate: _rate, shortRecovery: _short, ...system } = shared;
   return reproduceCommand({
     ...system,
     ...test,

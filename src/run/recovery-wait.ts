@@ -68,9 +68,10 @@ export class RecoveryWait {
     this.rounds = hasRounds(system) ? new RoundSequence(system, control) : undefined;
   }
 
-  /** Why the run is not whole, if it has skipped its final reads. */
+  /** Why the run is not whole, if it has skipped its final reads or required rounds. */
   get incomplete(): string | undefined {
-    return this.#hasFailedEarly ? NO_FINAL_READS : undefined;
+    if (this.#hasFailedEarly) return NO_FINAL_READS;
+    return this.#options.requiresAllRounds ? this.rounds?.omission : undefined;
   }
 
   /** When the load ended, if the recovery period was cut short. */
@@ -80,7 +81,8 @@ export class RecoveryWait {
   }
 
   skipsFinalReads(): boolean {
-    if (this.#extension === undefined || !this.#options.endsAtFailure) return false;
+    const { endsAtFailure, longerRecoveries = [] } = this.#options;
+    if (this.#extension === undefined || !endsAtFailure || longerRecoveries.length === 0) return false;
     this.#hasFailedEarly ??= this.#hasFinalAnomaly();
     return this.#hasFailedEarly;
   }

@@ -30,6 +30,8 @@ import type { System } from './system.ts';
 export interface RoundOptions {
   /** Called before each round but the first. False omits the round. */
   mayBeginRound?(round: ScenarioRound): boolean;
+  /** The user has written the rounds, so a run that does not reach all of them is not valid. */
+  readonly requiresAllRounds?: boolean | undefined;
 }
 
 interface RoundControl extends RoundOptions {
@@ -70,6 +72,7 @@ export class RoundSequence {
   readonly #control: RoundControl;
   readonly #entries: Entry[] = [];
   #lastEffectNs = 0;
+  #obstacle: string | undefined;
 
   constructor(system: System, control: RoundControl) {
     this.#system = system;
@@ -110,6 +113,13 @@ export class RoundSequence {
   get currentName(): string | undefined {
     const latest = this.#entries.at(-1);
     return latest && `round ${this.#entries.length} (${roundLabel(latest.round)})`;
+  }
+
+  /** Why the last rounds have not begun, if the run has ended without them. */
+  get omission(): string | undefined {
+    if (this.#waiting.length === 0 || this.#obstacle === undefined) return undefined;
+    const [count, planned] = [this.#entries.length, this.#system.scenario.rounds!.length];
+    return `the run ended after round ${count} of the ${planned} that were given, because ${this.#obstacle}`;
   }
 
   /** The scenario without the rounds that have not begun. It retains at least the first. */
@@ -172,7 +182,7 @@ export class RoundSequence {
     const decide = (): GeneratorLike => {
       const records = journal.faults();
       // A further fault would add to one that no heal has ended, and might affect a majority.
-      if (records.some(({ untilMs }) => untilMs === null)) return null;
+      if (records.some(({ untilMs }) => untilMs === null)) return this.#end('a fault was not healed');
       const proven = records.filter(provesNemesis).map(({ nemesis }) => nemesis);
       const idle = entry.nemeses.filter(({ name }) => !proven.includes(name));
       // A schedule lists exactly the faults that its author wants.
@@ -189,7 +199,7 @@ export class RoundSequence {
         const dueNs = Math.max(healedNs, this.#lastEffectNs) + recoveryS * NS_PER_S;
         const { isServing } = this.evidence;
         if (!isServing && context.timeNs < dueNs) return dueNs;
-        sequel = isServing ? decide() : null;
+        sequel = isServing ? decide() : this.#end(`some client node did not serve within ${recoveryS} s`);
       }
       return nextOp(sequel, context);
     };
@@ -200,9 +210,15 @@ export class RoundSequence {
   #next(faults: RoundFaults): GeneratorLike {
     const waiting = this.#waiting;
     while (waiting.length > 0 && this.#control.mayBeginRound?.(waiting[0]!) === false) waiting.shift();
-    if (waiting.length === 0 || this.#control.hasFailed()) return null;
+    if (waiting.length === 0) return null;
+    if (this.#control.hasFailed()) return this.#end('the history had an anomaly');
     // In real time, the check of the history so far has taken a while.
     return this.#begin(faults, this.#system.cluster.time.nowNs());
+  }
+
+  #end(obstacle: string): null {
+    this.#obstacle = obstacle;
+    return null;
   }
 
   /** The scenario names a user's nemesis by its path, at the position that the plug-in has in `parts`. */

@@ -6,6 +6,7 @@ import { Catalog } from '../../src/catalog.ts';
 import { inlineSchedule } from '../../src/core/faults/fault-schedule.ts';
 import { roundIndexAt } from '../../src/core/scenario-rounds.ts';
 import { runSeed } from '../../src/engine/seeds/seed.ts';
+import { failoverCommand } from '../../src/run/failover-schedule.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
@@ -24,6 +25,12 @@ const RAFT = { target: 'raft', nodes: 3, rate: 20, nemesisIntervalS: 0.3, recove
 
 async function ran(input, options = {}) {
   return run({ scenario: await resolveScenario(input, catalog), catalog, ...options });
+}
+
+async function traceHashOf(command) {
+  const words = command.match(/'[^']*'|\S+/g).map((word) => word.replace(/^'|'$/g, ''));
+  const { stdout } = await new InProcessUser().runHere([...words.slice(3), '--no-report', '--json']);
+  return JSON.parse(stdout).traceHash;
 }
 
 function faultsOfRound({ faults, evidence }, index) {
@@ -61,16 +68,7 @@ it.each([1, 2, 3, 4])(
     expect(outcome.evidence.nemeses).toEqual(scenario.nemeses);
     const planned = await run({ scenario, catalog, plan: planOfRun(outcome, scenario) });
     expect(planned.trace.hash).toBe(trace.hash);
-    const words = reproduceCommand(scenario)
-      .match(/'[^']*'|\S+/g)
-      .slice(3);
-    const user = new InProcessUser();
-    const { stdout } = await user.runHere([
-      ...words.map((word) => word.replace(/^'|'$/g, '')),
-      '--no-report',
-      '--json',
-    ]);
-    expect(JSON.parse(stdout).traceHash).toBe(trace.hash);
+    expect(await traceHashOf(reproduceCommand(scenario))).toBe(trace.hash);
   },
 );
 
@@ -135,6 +133,33 @@ it('begins no round after an anomaly', async () => {
   const provenMs = outcome.history.timeNsAt(Math.max(...anomaly.ops)) / 1e6;
   expect(outcome.scenario.rounds.length).toBeLessThan(20);
   expect(roundIndexAt(outcome.evidence.rounds, provenMs)).toBe(outcome.scenario.rounds.length - 1);
+});
+
+it('is not valid if a round that the user wrote never ran, and says why', async () => {
+  const input = { target: LEDGER, rate: 4, concurrency: 2, settings: { downS: 15 }, rounds: PAUSES };
+  const { valid, reasons } = await runSeed({ input, seed: 0, open: 'default' }, { catalog });
+  expect(valid).not.toBe(true);
+  expect(reasons).toContain(
+    'the run ended after round 1 of the 3 that were given, because some client node did not serve within 10 s',
+  );
+});
+
+it('prints a command for a failed soak that has the same trace, final reads included', async () => {
+  const user = new InProcessUser();
+  const options = '--bug stale-read --workload set --no-invariants --nodes 3 --no-report';
+  const soaked = await user.runJson(
+    `soak raft ${options} --search guided --recipe leader-partitions --rounds-per-seed 2 --seeds 5`,
+  );
+  const { reproduce } = soaked.seeds.find(({ valid }) => valid === false);
+  expect(reproduce).toContain('--rounds');
+  expect(await traceHashOf(reproduce)).toBe(soaked.traceHash);
+});
+
+it('suggests a command without rounds to test the failover', async () => {
+  const { scenario } = await ran({ ...RAFT, rounds: MIXED.slice(1, 2) });
+  const command = failoverCommand(scenario, { withinS: 2, nodeCountMin: 3 });
+  expect(command).toMatch(/--schedule/);
+  expect(command).not.toContain('--rounds');
 });
 
 it('keeps the finished rounds of a seed when the budget ends', async () => {

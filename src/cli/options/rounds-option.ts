@@ -7,7 +7,6 @@
  */
 import * as v from 'valibot';
 import { readYaml } from '../../catalog/yaml-file.ts';
-import { isInlineSchedule } from '../../core/faults/fault-schedule.ts';
 import { strictFields } from '../../core/schema.ts';
 import { optionFields, optionsAt } from './config-file.ts';
 import type { OptionSpecs, Options } from './option.ts';
@@ -16,12 +15,12 @@ const EXAMPLE = '"- { nemesis: kill, time-limit: 10 }"';
 const ROUNDS = `a list of rounds, as in ${EXAMPLE}`;
 
 export async function readRounds(given: string, specs: OptionSpecs): Promise<Options[]> {
-  const source = isInlineSchedule(given) ? { file: '--rounds', inline: given } : { file: given };
+  const source = /^\s*[[{]/.test(given) ? { file: '--rounds', inline: given } : { file: given };
   const yaml = await readYaml({ ...source, option: '--rounds', code: 'bad-option' });
   const round = strictFields(optionFields(specs), {
     expected: `a map, as in ${EXAMPLE}`,
     noun: 'option of a round',
-    hint: `a round has ${Object.keys(specs).join(', ')}`,
+    hint: `a round has ${Object.keys(specs).join(', ')}; several nemeses go in brackets`,
   });
   const rounds = yaml.parse(v.pipe(v.array(round, ROUNDS), v.minLength(1, ROUNDS)));
   return rounds.map((fields, index) => optionsAt(yaml, [index], fields));

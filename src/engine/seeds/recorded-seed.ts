@@ -14,7 +14,14 @@ import type { Context, Position } from '../context.ts';
 import { type Recording, recordedRun } from '../recorded-run.ts';
 import { budgetedRun, withFittedTimeLimit } from './budgeted-seed.ts';
 import { nextStep, type RunFindings, type Step } from './next-step.ts';
-import { mayExtendRecovery, type SeedSpec, scenarioOf, unconfirmed, warnsOfOwnSchedule } from './seed.ts';
+import {
+  isAsGiven,
+  mayExtendRecovery,
+  type SeedSpec,
+  scenarioOf,
+  unconfirmed,
+  warnsOfOwnSchedule,
+} from './seed.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
 import { excusedByWarmUp, explainingWarmUpMs } from './warm-up-control.ts';
@@ -37,7 +44,12 @@ export async function runRecorded(
       ? spec
       : { scenario: withFittedTimeLimit(await scenarioOf(spec, catalog), spec, timer) };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(subject.scenario, catalog) : [];
-  const request = { ...subject, ...options, warnsOfSchedule: warnsOfOwnSchedule(spec) };
+  const request = {
+    ...subject,
+    ...options,
+    warnsOfSchedule: warnsOfOwnSchedule(spec),
+    requiresAllRounds: isAsGiven(spec),
+  };
   const longest = longer.at(-1);
   const deciding = { ...withWholeRecovery(subject.scenario), ...longest };
   let provisional: SeedResult | undefined;

@@ -107,6 +107,11 @@ export function mayExtendRecovery(spec: SeedSpec): boolean {
     : spec.isRecoveryOpen === true;
 }
 
+/** The seed is the scenario that the user has given, with defaults for the rest. */
+export function isAsGiven(spec: SeedSpec): boolean {
+  return 'input' in spec && spec.open === 'default';
+}
+
 /** The user can do nothing about a line of a recipe's schedule that began late or had no effect. */
 export function warnsOfOwnSchedule(spec: SeedSpec): boolean {
   return !('input' in spec) || spec.open === 'default' || spec.input.schedule !== undefined;
@@ -142,7 +147,8 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
   const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
   const monitored = { catalog, signal, ...options.monitor?.hooks(scenario) };
-  const request = { scenario, ...plan, ...monitored, ...(recorder && { recorder }), recordTrace };
+  const rounds = { requiresAllRounds: isAsGiven(spec) };
+  const request = { scenario, ...plan, ...rounds, ...monitored, ...(recorder && { recorder }), recordTrace };
   const observers = { watch: options.watch };
   const longer = mayExtendRecovery(spec) ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
