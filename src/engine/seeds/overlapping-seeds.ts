@@ -149,7 +149,7 @@ export class OverlappingSeeds<Job extends SeedJob> {
     const flights = [...this.#flights.keys()];
     if (flights.length === 0) return true;
     if (this.#mustProbe || flights.length >= this.#seedsMax) return false;
-    if (flights.some(({ isAlone }) => isAlone)) return false;
+    if (flights.some(({ isAlone }) => isAlone) || this.#loop.timer?.hasRoomBeside === false) return false;
     const loadedCount = this.#loaded.length;
     // Only a seed under load measures the machine. The first one has also built what the others share.
     if (loadedCount === 0 || flights.length - loadedCount >= STARTS_MAX) return false;

@@ -39,3 +39,12 @@ it('does not expect later seeds to build the images of the first', () => {
   timer.add(SEED, 77_000, 55_000);
   expect(timer.hasRoom).toBe(false);
 });
+
+it('starts no seed beside the first one shortly before the end of the budget', () => {
+  let nowMs = 0;
+  const context = { clock: { nowMs: () => nowMs }, signal: new AbortController().signal };
+  const timer = new SeedTimer(new TimeBudget(60_000, context));
+  expect(timer.hasRoomBeside).toBe(true);
+  nowMs = 45_000;
+  expect([timer.hasRoom, timer.hasRoomBeside]).toEqual([true, false]);
+});

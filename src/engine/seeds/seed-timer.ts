@@ -5,7 +5,7 @@
  */
 import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioRound } from '../../core/scenario-rounds.ts';
-import { TIME_LIMIT_S_MIN } from '../search/real-deployment.ts';
+import { OVERHEAD_S, TIME_LIMIT_S_MIN } from '../search/real-deployment.ts';
 import type { TimeBudget } from '../time-budget.ts';
 
 /** A shortened seed still has room for this many nemesis intervals. */
@@ -29,6 +29,12 @@ export class SeedTimer {
   /** Whether another seed may start. The first one always does, because a soak needs a result. */
   get hasRoom(): boolean {
     return this.#overheadsS.length === 0 || this.#roomS >= TIME_LIMIT_S_MIN;
+  }
+
+  /** Whether a seed may start beside others. Until one of them has finished, its overhead is assumed. */
+  get hasRoomBeside(): boolean {
+    if (this.#overheadsS.length > 0) return this.hasRoom;
+    return this.#budget.leftMs / 1000 >= OVERHEAD_S + TIME_LIMIT_S_MIN;
   }
 
   /** Whether a seed in flight may begin this round. */
