@@ -34,7 +34,9 @@ export class Follower {
 
   onAppend(from: NodeId, append: Append): void {
     if (append.term < this.core.term) {
-      this.#rejectAppend(from, append);
+      // The sender may have restarted and lead the current term, whose rounds count from 0 again. It would
+      // take the round of this old append for a confirmation of its leadership.
+      this.#rejectAppend(from, { ...append, round: 0 });
       return;
     }
     this.core.follow(from);
