@@ -1,11 +1,9 @@
 # PostgreSQL with automatic failover. With --set sync=false, a failover loses commits, as Patroni documents.
 install: { programs: [patroni, etcd], packages: [patroni, python3-etcd, etcd-server, postgresql-15] }
-settings:
-  sync: { default: 'true', choices: ['true', 'false'] }
+settings: { sync: { default: 'true', choices: ['true', 'false'] } }
 roles:
-  etcd:
-    run: etcd --listen-client-urls http://{host}:2379 --advertise-client-urls http://{host}:2379 --listen-peer-urls http://{host}:2380
-    ports: [2379]
+  etcd: { ports: [2379],
+    run: 'etcd --listen-client-urls http://{host}:2379 --advertise-client-urls http://{host}:2379 --listen-peer-urls http://{host}:2380' }
   db:
     count: 3
     after: [etcd]
@@ -26,6 +24,7 @@ roles:
             postgresql: { use_pg_rewind: true, parameters: { shared_buffers: 16MB, unix_socket_directories: '' } } }
           initdb: [data-checksums, { wal-segsize: '1' }]
           pg_hba: [host all all all trust, host replication all all trust]
+          post_init: psql -c 'CREATE ROLE app LOGIN' -c 'CREATE DATABASE app OWNER app'
         postgresql: { listen: '{host}:5432', connect_address: '{host}:5432', data_dir: '{data}/pg', pgpass: '{data}/pgpass',
           bin_dir: /usr/lib/postgresql/15/bin, basebackup: { checkpoint: fast },
           authentication: { superuser: { username: postgres }, replication: { username: rep, password: rep } } }
@@ -35,6 +34,7 @@ followLeader: true
 clients:
   set:
     postgres:
+      user: app # a superuser's waiting commits would use up the connections that Patroni needs
       setUp: CREATE TABLE IF NOT EXISTS s (v int PRIMARY KEY)
       add: INSERT INTO s VALUES ({value}) ON CONFLICT DO NOTHING
       read: SELECT v FROM s FOR SHARE # a standby rejects a locking read
