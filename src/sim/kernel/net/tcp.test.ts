@@ -164,6 +164,24 @@ describe('simulated TCP', () => {
     expect([client.error, Math.floor(pair.seconds), pair.accepted]).toEqual(['ETIMEDOUT', 127, []]);
   });
 
+  it.each([
+    [false, PORT, 'ETIMEDOUT'],
+    [true, PORT, null],
+    [true, PORT + 1, 'ECONNREFUSED'],
+  ])(
+    'continues a connection attempt whose lost response dies in a power failure (%s, %i)',
+    (heals, port, error) => {
+      const pair = new Pair();
+      pair.links[1].sever(0);
+      const client = pair.connect(port);
+      pair.runFor(10);
+      pair.world.machine('n2').onPowerOff();
+      if (heals) pair.heal();
+      pair.settle();
+      expect([client.error, client.isEstablished]).toEqual([error, error === null]);
+    },
+  );
+
   it('times out a write after 924 s, and resets the half-open peer when it writes', () => {
     const pair = new Pair();
     const [client, server] = pair.established();

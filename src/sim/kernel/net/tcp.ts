@@ -510,7 +510,17 @@ export class Endpoint {
     // A Unix socket has no timeout, so its peer in another container would wait forever.
     if (this.#joinsContainers && this.#peer !== null && this.error === null)
       this.#transmit(this.#segment('RST'));
+    else if (this.#control !== null && this.#peer !== null) this.#peer.#resumeHandshake(this.#losses);
     this.#fail('ECONNRESET');
+  }
+
+  /** The retransmissions of a lost SYN-ACK or RST stand for those of the SYN, which outlive the peer. */
+  #resumeHandshake(losses: number): void {
+    if (!this.isActiveOpen || this.isEstablished || this.#isClosed || this.error !== null) return;
+    this.#peer = null;
+    this.#control = 'SYN';
+    this.#losses = losses;
+    this.#onLost('SYN');
   }
 
   /** The peer sees an ordinary close, and the program that holds this end an error. */
