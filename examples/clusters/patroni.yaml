@@ -36,5 +36,5 @@ clients:
     postgres:
       user: app # a superuser's waiting commits would use up the connections that Patroni needs
       setUp: CREATE TABLE IF NOT EXISTS s (v int PRIMARY KEY)
-      add: INSERT INTO s VALUES ({value}) ON CONFLICT DO NOTHING
+      add: INSERT INTO s VALUES ({value}) ON CONFLICT (v) DO UPDATE SET v = excluded.v # DO NOTHING would not wait for a standby
       read: SELECT v FROM s FOR SHARE # a standby rejects a locking read
