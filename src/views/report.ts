@@ -4,6 +4,7 @@ import type { LeaderPeriod } from '../core/failover/leadership.ts';
 import type { History } from '../core/history/history.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
+import type { Copies } from './copies.ts';
 import type { RunSteps } from './steps.ts';
 
 /** A checked run with everything that was recorded. */
@@ -40,6 +41,8 @@ export interface Cause {
   readonly conclusion?: readonly string[];
   /** For a service: the stage at which the failure began, and how that stage went wrong. */
   readonly diagnosis?: { readonly stage: string; readonly defect: string };
+  /** Where the copies of the value were that the anomaly is about, if an experiment could follow it. */
+  readonly copies?: Copies;
   /** The cause in the run before shrinking, if the shrunk run does not show that cause. */
   readonly originalConclusion?: readonly string[];
   /** For a real run: the directory of a simulated run with the same anomaly, relative to its own. */
