@@ -69,6 +69,10 @@ export type ActionDetail =
   /** The recipient handles the message with this id. */
   | { readonly kind: 'delivery'; readonly id: number }
   | FileCall
+  /** A page that a program has changed through a mapping, at some time since the page was last examined. */
+  | (Omit<FileCall, 'kind' | 'call'> & { readonly kind: 'mapped-write' })
+  /** A fault has erased the node's disk. */
+  | { readonly kind: 'wipe' }
   /** A crash point has ended the node before this call. */
   | { readonly kind: 'interrupted'; readonly call: string; readonly path: string }
   | { readonly kind: 'power-loss'; readonly losses: readonly FileLoss[] }

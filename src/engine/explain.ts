@@ -3,6 +3,7 @@
  * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
+import { isOtherCause } from '../rca/conclusion/mechanisms/mechanism.ts';
 import {
   type Explanation,
   explain as explanationOf,
@@ -21,14 +22,22 @@ import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
-import { isOnKernel, type ObservedReplay, observe, withMask } from './explain/observed-replay.ts';
+import { followOriginal } from './explain/followed-original.ts';
+import { withFinding } from './explain/followed-replay.ts';
+import {
+  explainedRunOf,
+  isOnKernel,
+  type ObservedReplay,
+  observe,
+  withMask,
+} from './explain/observed-replay.ts';
 import { recordedCause } from './explain/original-cause.ts';
 import { explainUnshrunk } from './explain/original-run.ts';
 import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
 import { type RecordedOriginal, recordWithActions } from './shrink/recorded-original.ts';
 import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
-import { nullIfOutOfTime, type ShrinkRequest, withShrunk } from './shrink.ts';
+import { nullIfOutOfTime, type OriginalTools, type ShrinkRequest, withShrunk } from './shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from './time-budget.ts';
 
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
@@ -43,6 +52,7 @@ const ESTIMATE_MARGIN = 1.2;
 
 interface TimedReplay extends ObservedReplay {
   readonly tookMs: number;
+  readonly followed: Explained | undefined;
 }
 
 interface ExplainedShrunk extends Explained {
@@ -63,7 +73,13 @@ export interface ExplainRequest extends ShrinkRequest {
 
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
   let unshrunk: Explained['cause'] | undefined;
-  const onOriginal = async (original: RecordedOriginal): Promise<void> => {
+  let followed: Explained | undefined;
+  let isFollowed = false;
+  const onOriginal = async (original: RecordedOriginal, tools: OriginalTools): Promise<void> => {
+    if (followed !== undefined || unshrunk !== undefined) return;
+    if (!isFollowed) followed = await followOriginal(request.stored, original, tools, context);
+    isFollowed = true;
+    if (followed !== undefined) return request.onOriginalConclusion?.(followed.cause.conclusion);
     unshrunk = await recordedCause(request.stored, original, context.catalog);
     if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk.conclusion);
   };
@@ -78,23 +94,34 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     const record = await recordWithActions(shrinking.smallest, session.pool, signal, context.catalog);
     if (record === null) return null;
     const tookMs = leftMs - session.budget.leftMs;
-    const replay = await withMask(record, shrinking.smallest, context.catalog);
-    const original = session.original?.record;
-    return new Investigation(request, session, { ...replay, tookMs, original }, context);
+    const masked = await withMask(record, shrinking.smallest, context.catalog);
+    session.tracker.phase('following the value');
+    const replay = await withFinding(
+      { ...masked, original: session.original?.record },
+      shrinking.smallest,
+      (run) =>
+        signal.aborted
+          ? Promise.resolve(null)
+          : recordWithActions(run, session.pool, signal, context.catalog),
+    );
+    // A conclusion from experiments that were cut short would replace one that is known.
+    if (followed !== undefined && signal.aborted) return null;
+    return new Investigation(request, session, { ...replay, tookMs, followed }, context);
   };
   let early: ExplainedShrunk | undefined;
   const onInterim = async (shrinking: Shrinking, session: ShrinkSession): Promise<void> => {
     // The user has already read the cause, and another recording would only delay the minimal run.
-    if (unshrunk !== undefined) return;
+    if (unshrunk !== undefined || followed !== undefined) return;
     early = await (await investigate(shrinking, session))?.conclude(shrinking, NOT_MEASURED);
     if (early !== undefined) request.onEarlyConclusion?.(early);
   };
   const explained = await withShrunk(
-    { ...request, share: SHARES.shrinking, onOriginal, onInterim },
+    { ...request, share: SHARES.shrinking, recordsFirst: true, onOriginal, onInterim },
     context,
     async (shrinking, session) => (await investigate(shrinking, session))?.run(shrinking) ?? null,
   ).catch(nullIfOutOfTime);
   if (explained !== null) return explained;
+  if (followed !== undefined) return { ...followed, cutoff: cutoffOf(context) };
   const known = {
     ...(early ?? (await explainUnshrunk(request, context, unshrunk))),
     cutoff: cutoffOf(context),
@@ -204,8 +231,12 @@ class Investigation {
   ): Promise<ExplainedShrunk> {
     const replay = this.#replay;
     const isMeasured = explanation !== NOT_MEASURED;
+    const own = await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal);
+    const original = replay.followed?.cause;
+    const isLost = original !== undefined && isOtherCause(original.diagnosis!, own.diagnosis);
     const cause = {
-      ...(await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal)),
+      ...own,
+      ...(isLost && { originalConclusion: original.conclusion.slice(0, -1) }),
       summary: summaryLine(shrinking),
       ...(shrinking.cutoff && { laterSummary: summaryLine({ ...shrinking, cutoff: null }) }),
       ...(replay.anomaly?.advice && { advice: replay.anomaly.advice }),
@@ -221,15 +252,7 @@ class Investigation {
   }
 
   #store(cause: Cause): Promise<string> {
-    const { history, lines: logs, faults, results, leaderships, outages = [] } = this.#replay;
     this.#session.tracker.phase('rendering the report');
-    return storeCause(this.#request.stored, cause, this.#context, {
-      history,
-      logs,
-      faults,
-      results,
-      outages,
-      leaderships,
-    });
+    return storeCause(this.#request.stored, cause, this.#context, explainedRunOf(this.#replay));
   }
 }

@@ -19,10 +19,11 @@ import {
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
+import type { Recorder } from '../rca/copies/follow-value.ts';
 import { withoutRounds } from '../rca/fewer-rounds.ts';
 import { distinct, firstCandidates } from '../rca/first-candidates.ts';
 import { outlastedNs } from '../rca/recovery-period.ts';
-import { deriveShortWaits, hasShortWaits, longestRecoveryNs } from '../rca/short-waits.ts';
+import { deriveShortWaits, hasShortWaits, longestRecoveryNs, type Proof } from '../rca/short-waits.ts';
 import { shrink } from '../rca/shrink.ts';
 import { isSameExit } from '../rca/trials.ts';
 import { checkersOf } from '../run/checkers.ts';
@@ -58,10 +59,10 @@ import { planOfStored } from './stored-run.ts';
 import { cutoffOf, TimeBudget } from './time-budget.ts';
 
 /**
- * A caller that keeps a share of the budget records the shrunk run afterwards, so shrinking leaves a multiple
- * of the time of a first trial.
+ * A caller that keeps a share of the budget records the shrunk run and its experiments afterwards, so
+ * shrinking leaves a multiple of the time of a first trial.
  */
-const RECORDING_RESERVE = { factor: 2.5, shareMax: 0.7 };
+const RECORDING_RESERVE = { factor: 4, shareMax: 0.7 };
 /** Trials with short waits get this share of the search, so that their result can still be confirmed. */
 const SHORT_WAITS_SHARE = 0.8;
 /**
@@ -83,9 +84,17 @@ export interface ShrinkRequest {
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
   /** With this function, a server's run is recorded before the search, which then starts from its calls. */
-  onOriginal?(original: RecordedOriginal): Promise<void>;
+  onOriginal?(original: RecordedOriginal, tools: OriginalTools): Promise<void>;
+  /** The run is recorded before its failing rounds are isolated, and again afterwards. */
+  readonly recordsFirst?: boolean;
   /** A slow search passes its smallest run so far to this function, and waits for it. */
   onInterim?(shrinking: Shrinking, session: ShrinkSession): Promise<void>;
+}
+
+/** What further experiments on the original run need. */
+export interface OriginalTools extends Pick<ShrinkSession, 'tracker'> {
+  readonly record: Recorder;
+  readonly pairs: readonly FaultPair[];
 }
 
 /** Shrinks, and stores the result as a run of its own. */
@@ -136,26 +145,29 @@ export async function withShrunk<T>(
     const proof = earliestProof(original, { results, faults, history: stored.history }, isOfServer);
     const isSought = ({ fails, exit }: Trial) => fails && isSameExit(exit, proof.exit, plugins.hasFixedNodes);
     const replay = (run: Reproduction) => pool.replay(run, signal);
+    const observedNs = longestRecoveryNs(stored.history, faults);
+    const record = (run: Reproduction) => recordWithActions(run, pool, signal, catalog);
+    const startFrom = async (basis: Reproduction, basisProof: Proof) => {
+      const leftMs = budget.leftMs;
+      const waits = await deriveShortWaits(basis, basisProof, observedNs, replay);
+      const candidates = firstCandidates(basis, basisProof, pairs, waits);
+      if (!isOfServer || onOriginal === undefined) return { ...candidates, leftMs, recorded: undefined };
+      tracker.phase('recording the original run');
+      const affordable = candidates.prefixes.filter(({ plan }) => plan.ops.length <= RECORDED_OPS_MAX);
+      const recorded = await recordOriginal(basis === original ? stored : undefined, affordable, record);
+      if (recorded !== undefined) await onOriginal(recorded, { record, pairs, tracker });
+      tracker.smaller(sizeText(sizeOf(basis, pairs)));
+      return { ...candidates, leftMs, recorded };
+    };
+    const whole = request.recordsFirst && isOfServer ? await startFrom(original, proof) : undefined;
     const isolated = await isolateFailingRounds(stored, original, replay, isSought);
-    const [basis, basisProof] = isolated ? [isolated.reproduction, isolated.trial] : [original, proof];
     if (isolated) {
       observer.note(`the failure recurs on a new cluster with only ${isolated.name}`);
-      tracker.smaller(sizeText(sizeOf(basis, pairs)));
+      tracker.smaller(sizeText(sizeOf(isolated.reproduction, pairs)));
     }
-    const leftMs = budget.leftMs;
-    const observedNs = longestRecoveryNs(stored.history, faults);
-    const waits = await deriveShortWaits(basis, basisProof, observedNs, replay);
-    const { slices, prefixes } = firstCandidates(basis, basisProof, pairs, waits);
-    let recorded: RecordedOriginal | undefined;
-    if (isOfServer && onOriginal !== undefined) {
-      tracker.phase('recording the original run');
-      const affordable = prefixes.filter(({ plan }) => plan.ops.length <= RECORDED_OPS_MAX);
-      recorded = await recordOriginal(isolated ? undefined : stored, affordable, (run) =>
-        recordWithActions(run, pool, signal, catalog),
-      );
-      if (recorded !== undefined) await onOriginal(recorded);
-      tracker.smaller(sizeText(sizeOf(basis, pairs)));
-    }
+    const { slices, prefixes, leftMs, recorded } = isolated
+      ? await startFrom(isolated.reproduction, isolated.trial)
+      : (whole ?? (await startFrom(original, proof)));
     const session = { pool, budget, tracker, isOfServer, nemeses, original: recorded };
     const first = await pool.begin(
       distinct([...(recorded ? recordedCandidates(recorded, pairs) : []), ...slices, ...prefixes]),

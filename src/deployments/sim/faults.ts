@@ -79,6 +79,7 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
     const down = nodes.filter((node) => this.isDown(node));
     for (const node of down) this.end(node);
     for (const node of down) this.#world.machine(node).diskLosses++;
+    for (const node of down) this.#world.actions?.add(node, { kind: 'wipe' }, []);
     const files = down.reduce((sum, node) => sum + this.#world.machine(node).storage!.wipe(), 0);
     return effect(files, { wiped: down, filesRemoved: files });
   }

@@ -9,6 +9,7 @@ import { citedOperations } from '../../core/verdict/cited-operations.ts';
 import { changed } from '../../rca/change.ts';
 import { evidenceOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { RecordedRun } from '../../rca/conclusion/mechanisms/recording.ts';
+import type { Finding } from '../../rca/copies/finding.ts';
 import type { Explanation } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { diagramOfSteps } from '../../rca/steps/diagram.ts';
@@ -16,7 +17,7 @@ import { stepsOf } from '../../rca/steps/steps.ts';
 import { assemble } from '../../run/assemble.ts';
 import { maskOf } from '../../run/mask.ts';
 import { passingRunDiagramOf } from '../../text/explain/nearest-passing-run.ts';
-import type { Cause } from '../../views/report.ts';
+import type { Cause, ExplainedRun } from '../../views/report.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
 import type { RunSteps } from '../../views/steps.ts';
 import { type RecordOptions, type ReplayRecord, recordReplay } from './record-replay.ts';
@@ -27,6 +28,8 @@ export interface ObservedReplay extends ReplayRecord {
   readonly mask: ReturnType<typeof maskOf>;
   /** For a shrunk run of servers: the run from which it was shrunk, if there was time to record that. */
   readonly original?: ReplayRecord | undefined;
+  /** What the copies of the anomaly's value show, if that value has been followed. */
+  readonly finding?: Finding | undefined;
 }
 
 /** Records a run in this process. */
@@ -46,6 +49,11 @@ export async function withMask(
 ): Promise<ObservedReplay> {
   const { target, workload } = await assemble(scenario, catalog);
   return { ...record, mask: maskOf(target.plugin, workload.name) };
+}
+
+export function explainedRunOf(record: ReplayRecord): ExplainedRun {
+  const { history, lines: logs, faults, results, leaderships, outages = [] } = record;
+  return { history, logs, faults, results, outages, leaderships };
 }
 
 /** Programs on `Env` and Maelstrom nodes exchange messages without the kernel. */

@@ -3,11 +3,14 @@ import type { Catalog } from '../../catalog.ts';
 import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { diagnose, isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
+import { conclusionOfCopies, isDecisive, mayNeedCopies } from '../../rca/copies/conclusion.ts';
+import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { firstViolationOf } from '../../text/explain/first-violation.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
+import { siteLocator } from './followed-replay.ts';
 import { type ObservedReplay, timelinesOf, unshrunkRun } from './observed-replay.ts';
 
 /** Reports look things up by these, and a password may be a word such as `postgres`. */
@@ -24,6 +27,10 @@ export const NAME_FIELDS: readonly string[] = [
   'file',
   'stage',
   'defect',
+  'state',
+  'from',
+  'to',
+  'nodes',
 ];
 
 export async function causeOfReplay(
@@ -47,10 +54,17 @@ export async function causeOfReplay(
   const input = anomaly && { ...facts, ...evidence, anomaly, unshrunk, isShrunk: true };
   const diagnosis = input && diagnose(input);
   const original = unshrunk?.anomaly && diagnose({ ...unshrunk, anomaly: unshrunk.anomaly });
+  const { finding } = replay;
+  const ofCopies =
+    input && isDecisive(finding, diagnosis) && conclusionOfCopies(input, finding, siteLocator());
   const cause = {
-    conclusion: input === undefined ? [] : conclusionOf(input),
-    ...(diagnosis && { diagnosis: { stage: diagnosis.stage, defect: diagnosis.defect } }),
+    ...(ofCopies || {
+      conclusion: input === undefined ? [] : conclusionOf(input),
+      ...(diagnosis && { diagnosis: { stage: diagnosis.stage, defect: diagnosis.defect } }),
+    }),
+    ...(finding && { copies: pictureOf(finding, faults) }),
     ...(original &&
+      !(ofCopies && mayNeedCopies(original)) &&
       isOtherCause(original, diagnosis) && { originalConclusion: diagnosisSentences(original) }),
     firstViolation: firstViolationOf(results),
     ...(anomaly && { anomaly: anomaly.message }),

@@ -1,7 +1,7 @@
 /** Gives a finding its headline and its conclusion, and makes the report of its run open with the same. */
 import { FaultlineError } from '../../core/errors.ts';
 import { HANG } from '../../core/hang-error.ts';
-import { type Failure, isSameFailure } from '../../core/reproduction.ts';
+import { type Failure, isSameFailure, type Reproduction } from '../../core/reproduction.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { conclusionOfRun } from '../../rca/conclusion/conclusion.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
@@ -12,7 +12,8 @@ import type { Cause } from '../../views/report.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
 import type { Context } from '../context.ts';
 import { preliminaryCause } from '../explain/anomaly-cause.ts';
-import { observe } from '../explain/observed-replay.ts';
+import { withFinding } from '../explain/followed-replay.ts';
+import { type ObservedReplay, observe } from '../explain/observed-replay.ts';
 import { causeOfStored } from '../explain/original-run.ts';
 import { causeOfReplay } from '../explain/replay-cause.ts';
 import { storeCause } from '../explain/stored-cause.ts';
@@ -61,8 +62,13 @@ async function replayedCause(shrunk: Shrunk, context: Context): Promise<Cause | 
   // The replay of a hang would spin for seconds.
   if (smallest.failure.checker === HANG) return undefined;
   const signal = new TimeBudget(REPLAY_MS_MAX, context).signal();
-  const replay = await observe(smallest, catalog, { hasActions: true, signal });
-  if (signal.aborted || replay.anomaly === undefined) return undefined;
+  const record = async (run: Reproduction): Promise<ObservedReplay | null> => {
+    const observed = await observe(run, catalog, { hasActions: true, signal });
+    return signal.aborted ? null : observed;
+  };
+  const recorded = await record(smallest);
+  if (recorded?.anomaly === undefined) return undefined;
+  const replay = await withFinding(recorded, smallest, record);
   const { pairs } = await pluginsOf(smallest, catalog);
   return {
     ...(await causeOfReplay({ ...shrunk, pairs }, replay, NOT_MEASURED, catalog)),

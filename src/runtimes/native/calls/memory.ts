@@ -86,7 +86,7 @@ function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   const isChanging = (mapping.flags & MAP.SHARED) !== 0 && (mapping.access & PROT.WRITE) !== 0;
   if (mode === OPEN.O_WRONLY || (isChanging && mode !== OPEN.O_RDWR)) return new Errno('EACCES');
   if (unread !== null) return mapRealFile(thread, mapping, file);
-  const mirror = mirrors.of(file, host, pageOrder);
+  const mirror = mirrors.of(file, host, pageOrder, kernel.world.actions);
   mirror.isWritable ||= isChanging;
   if (isChanging) kernel.files.use.add(thread.process.machine.incarnation.machine, 'maps', file);
   const memory = (mapping.flags & MAP.SHARED) === 0 ? privateView(mirror.memory) : mirror.memory;

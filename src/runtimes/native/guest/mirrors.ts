@@ -5,9 +5,11 @@
  */
 import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import type { Random } from '../../../core/random.ts';
+import type { ActionLog } from '../../../sim/action-log.ts';
 import type { Entry } from '../../../sim/directory.ts';
 import type { Inode } from '../../../sim/inode.ts';
 import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { relativeToData } from '../../../sim/kernel/fs/file-tree.ts';
 import { PAGE_BYTES } from '../abi/words.ts';
 import type { TracerHost } from '../tracer/host.ts';
 import { SharedMemory } from './address-space.ts';
@@ -22,8 +24,10 @@ export class FileMirror {
   isWritable = false;
   readonly #inode: Inode;
   readonly #random: Random;
+  readonly #actions: ActionLog | null;
 
-  constructor(file: OpenFile, fd: number, random: Random, onRelease: () => void) {
+  constructor(file: OpenFile, fd: number, random: Random, actions: ActionLog | null, onRelease: () => void) {
+    this.#actions = actions;
     this.file = file;
     this.fd = fd;
     this.#inode = file.entry as Inode;
@@ -65,8 +69,14 @@ export class FileMirror {
         if (!page.equals(stored.subarray(start, start + PAGE_BYTES))) changed.push([at + start, page]);
       }
     }
-    for (const [offset, page] of this.#random.shuffle(changed)) inode.write(offset, page);
-    if (this.file.volume.machine === null) inode.syncUpTo(inode.mark);
+    const node = this.file.volume.machine?.id;
+    for (const [offset, data] of this.#random.shuffle(changed)) {
+      inode.write(offset, data);
+      if (node === undefined || this.#actions === null) continue;
+      const page = { paths: [relativeToData(node, this.file.path)], offset, data: new Uint8Array(data) };
+      this.#actions.add(node, { kind: 'mapped-write', ...page, ...this.#actions.fileFields(inode) }, []);
+    }
+    if (node === undefined) inode.syncUpTo(inode.mark);
   }
 }
 
@@ -86,11 +96,11 @@ export class FileMirrors {
   }
 
   /** The caller retains its memory. */
-  of(file: OpenFile, host: TracerHost, random: Random): FileMirror {
+  of(file: OpenFile, host: TracerHost, random: Random, actions: ActionLog | null): FileMirror {
     const { entry } = file;
     const forget = () => void this.#mirrors.delete(entry);
     if (!this.#mirrors.has(entry))
-      this.#mirrors.set(entry, new FileMirror(file, host.memoryFile(), random, forget));
+      this.#mirrors.set(entry, new FileMirror(file, host.memoryFile(), random, actions, forget));
     return this.#mirrors.get(entry)!;
   }
 }

@@ -33,6 +33,12 @@ export function dataDirectory(node: NodeId): string {
   return `${DATA_ROOT}/${node}`;
 }
 
+/** A path outside the node's data directory is left as it is. */
+export function relativeToData(node: NodeId, path: string): string {
+  const prefix = `${dataDirectory(node)}/`;
+  return path.startsWith(prefix) ? path.slice(prefix.length) : path;
+}
+
 /** The entry of a masked directory that `FileTree.expose` makes visible for this path, if any. */
 export function exposedBy(path: string): string | undefined {
   const [, top, name] = path.split('/');

@@ -1,0 +1,35 @@
+/** Explains a server's original run by the copies of its value. That takes a few replays, and no shrinking. */
+import { isDecisive } from '../../rca/copies/conclusion.ts';
+import { NOT_MEASURED } from '../../rca/explain.ts';
+import type { StoredRun } from '../../store/stored-run.ts';
+import type { Explained } from '../../views/explained.ts';
+import type { Context } from '../context.ts';
+import type { RecordedOriginal } from '../shrink/recorded-original.ts';
+import type { OriginalTools } from '../shrink.ts';
+import { withFinding } from './followed-replay.ts';
+import { explainedRunOf, withMask } from './observed-replay.ts';
+import { causeOfReplay } from './replay-cause.ts';
+import { storeCause } from './stored-cause.ts';
+
+const SUMMARY = 'The conclusion describes a replay of the failing run up to its anomaly, without shrinking.';
+
+/** Stores the cause with its report. Undefined if the copies do not show the cause. */
+export async function followOriginal(
+  stored: StoredRun,
+  { prefix, record: recorded, diagnosis }: RecordedOriginal,
+  { record, pairs, tracker }: OriginalTools,
+  context: Context,
+): Promise<Explained | undefined> {
+  tracker.phase('following the value');
+  const replay = await withFinding(await withMask(recorded, prefix, context.catalog), prefix, record);
+  if (!isDecisive(replay.finding, diagnosis)) return undefined;
+  const run = { smallest: prefix, pairs, isMinimal: false };
+  const cause = {
+    ...(await causeOfReplay(run, replay, NOT_MEASURED, context.catalog)),
+    summary: SUMMARY,
+    ...(recorded.anomaly.advice && { advice: recorded.anomaly.advice }),
+    findings: [],
+    curve: [],
+  };
+  return { cause, report: await storeCause(stored, cause, context, explainedRunOf(replay)), cutoff: null };
+}

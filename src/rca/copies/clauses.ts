@@ -1,0 +1,258 @@
+/** Single statements about the copies of a write. `sentences.ts` chooses among them. */
+import { isFaultOfKind } from '../../core/faults/fault-kind.ts';
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import type { History } from '../../core/history/history.ts';
+import type { CallStack } from '../../core/program-action.ts';
+import type { NodeSpan } from '../../views/node-spans.ts';
+import { injectedValue } from '../conclusion/injected-value.ts';
+import { faultNoun } from '../conclusion/wording/faults.ts';
+import {
+  clipped,
+  duration,
+  listed,
+  moment,
+  nodesText,
+  operationText,
+  valueText,
+} from '../conclusion/wording/phrases.ts';
+import type { Finding } from './finding.ts';
+import type { Payload } from './payload.ts';
+import type { Removal, StoredCopy } from './stored-copies.ts';
+import { type Downtime, type Holding, isLoss, type Loss, type ProcessEnd, type Trail } from './trail.ts';
+import { NEVER, type Transfer } from './transfers.ts';
+
+/** The position of the code that made a call. Undefined for a native program. */
+export type SiteOf = (stack: CallStack) => string | undefined;
+
+const ENDS: Readonly<Record<ProcessEnd, string>> = {
+  power: 'a power failure',
+  kill: 'a kill',
+  stop: 'a stop',
+  exit: 'an exit',
+};
+const DISCARDS: Readonly<Partial<Record<Removal, string>>> = {
+  overwritten: 'overwriting a part of',
+  truncated: 'truncating',
+  deleted: 'deleting',
+  replaced: 'replacing',
+};
+const VALUE_CHARS_MAX = 24;
+/** An election or a restart that is this recent may explain a read. */
+const RECENT_MS = 1000;
+
+/** `"write 3" on key 0`, or for a step of a transaction `the write of 3 on key 0 ("txn", op 12)` */
+export function writeText(history: History, { op, key, value }: Payload): string {
+  if (valueText(history.valueAt(op)) !== undefined) return operationText(history, op);
+  const place = key === undefined ? '' : ` on key ${key}`;
+  return `the write of ${clipped(String(value), VALUE_CHARS_MAX)}${place} ("${history.fAt(op)}", op ${op})`;
+}
+
+/** Such as `lost it in a power failure`. */
+export function lossText(loss: Loss): string {
+  if (loss.state === 'lost') return `lost it in ${ENDS[loss.end]}`;
+  if (loss.removal === 'wipe') return 'lost it when a fault erased the disk';
+  const discard = DISCARDS[loss.removal];
+  return discard ? `dropped it by ${discard} ${loss.copy.file.path}` : `lost it in ${ENDS.power}`;
+}
+
+export class Clauses {
+  readonly #finding: Finding;
+  readonly #trail: Trail;
+  readonly #history: History;
+  readonly #faults: readonly FaultRecord[];
+  readonly #siteOf: SiteOf;
+
+  constructor(finding: Finding, faults: readonly FaultRecord[], siteOf: SiteOf) {
+    this.#finding = finding;
+    this.#trail = finding.trail;
+    this.#history = finding.trail.differences.history;
+    this.#faults = faults;
+    this.#siteOf = siteOf;
+  }
+
+  exposure(): string {
+    const { exposure, suspect } = this.#finding;
+    const { from, sent } = exposure.response;
+    const write = writeText(this.#history, suspect);
+    const own = this.#history.outcomeOf(suspect.op) === 'ok' ? `acknowledged ${write}` : `rejected ${write}`;
+    const what = exposure.op === suspect.op ? own : `showed ${write} to a client`;
+    return `${this.#withRole(from, sent)} ${what} at ${this.#time(sent)}${this.#site(sent)}`;
+  }
+
+  /** Which nodes had the write at its exposure. This clause continues `exposure`. */
+  spread(showsSyncs: boolean): string {
+    const trail = this.#trail;
+    const { from, sent } = this.#finding.exposure.response;
+    const inState = (...states: Holding['state'][]): string[] =>
+      trail.nodes.filter((node) => states.includes(trail.holding(node, sent).state));
+    const [holders, stored, synced] = [
+      trail.holders(sent),
+      inState('written', 'durable'),
+      inState('durable'),
+    ];
+    const some = (nodes: string[]): string => {
+      const names = nodesText(nodes, trail.nodes, this.#leaderAt(sent));
+      return nodes.length < trail.nodes.length ? `only ${names}` : names;
+    };
+    if (holders.length === 0) return ', when no node had it any more';
+    const isAlone = holders.length === 1 && holders[0] === from;
+    if (trail.nodes.length === 1) return showsSyncs && synced.length === 0 ? ', before it had synced it' : '';
+    const received = isAlone ? 'no other node had it' : `${some(holders)} had received it`;
+    if (showsSyncs && synced.length === 0)
+      return `, when ${received} and ${isAlone ? `${from} had not` : 'no node had'} synced it`;
+    if (showsSyncs && !isAlone) return `, when ${some(synced)} had synced it`;
+    // The time of a write to a mapped file is not known.
+    return `, when ${!trail.hasMappedCopy && stored.length > 0 && !isAlone ? `${some(stored)} had stored it` : received}`;
+  }
+
+  /** Nodes that have lost the value in the same way and at the same time share a clause. */
+  losses(losses: readonly (readonly [node: string, loss: Loss])[]): string[] {
+    const groups = new Map<string, string[]>();
+    for (const [node, loss] of losses.toSorted(([, a], [, b]) => a.at - b.at)) {
+      const text = `${lossText(loss)} at ${this.#time(loss.at)}${this.#lossDetail(loss)}`;
+      groups.set(text, [...(groups.get(text) ?? []), node]);
+    }
+    return [...groups].map(([text, nodes]) => `${nodesText(nodes, this.#trail.nodes)} ${text}`);
+  }
+
+  #lossDetail(loss: Loss): string {
+    if (loss.state === 'lost') return ', when it was only in memory';
+    const { path } = loss.copy.file;
+    if (loss.removal === 'power') return `, because the write to ${path} was not synced`;
+    return loss.removal === 'name' ? `, because the name of ${path} was not synced` : this.#site(loss.at);
+  }
+
+  /** What the node had of the write when the copies are counted. Empty if it had lost the write. */
+  state(node: string): string[] {
+    const holding = this.#trail.holding(node, this.#finding.at);
+    if (holding.state === 'never') return [this.#absence(node)];
+    if (isLoss(holding)) return [];
+    if (holding.state === 'relayed') return [`${node} had only passed the request on to ${holding.to}`];
+    if (holding.state === 'memory') return [`${node} had received it at ${this.#time(holding.since)}`];
+    const { file, isMapped } = holding.copy;
+    const did = holding.state === 'durable' ? 'synced' : 'written';
+    return [`${node} had ${did} it to ${file.path} ${isMapped ? 'by' : 'at'} ${this.#time(holding.since)}`];
+  }
+
+  #absence(node: string): string {
+    const trail = this.#trail;
+    const { at, suspect, exposure } = this.#finding;
+    const attempt = trail.carriers.find(({ to, sent }) => to === node && sent < at);
+    if (attempt === undefined) {
+      const [invoked, { sent }] = [trail.differences.invokedAt(suspect.op), exposure.response];
+      const obstacle = this.#obstacle(node, trail.holders(sent), invoked, sent);
+      return `no node had sent it to ${node}${obstacle && ` (the write came ${obstacle})`}`;
+    }
+    const { from, sent } = attempt;
+    const obstacle = this.#obstacle(node, [from], sent, sent);
+    const arrival = trail.receiptsOf(node, NEVER)[0];
+    const fate = arrival ? `received it only at ${this.#time(arrival.received)}` : 'had not received it';
+    const sending = `${this.#sender(attempt)} sent it to ${node} at ${this.#time(sent)}`;
+    return `${sending}${obstacle && `, ${obstacle}`}, but ${node} ${fate}`;
+  }
+
+  /** What hindered messages to the node in the period; empty if nothing is known to have. */
+  #obstacle(node: string, senders: readonly string[], from: number, until: number): string {
+    const { differences } = this.#trail;
+    const downtime = this.#trail.downtimesOf(node).find((each) => each.from <= until && each.until >= from);
+    if (downtime) return `while ${node} was down after ${this.#crash(downtime)}`;
+    const isOnLink = (link: unknown): boolean =>
+      Array.isArray(link) && link.includes(node) && senders.some((sender) => link.includes(sender));
+    const fault = this.#faults.findLast((each) => {
+      if (each.atMs > differences.msAt(until) || (each.untilMs ?? NEVER) < differences.msAt(from))
+        return false;
+      if (isFaultOfKind(each, 'pause')) return each.nodes.includes(node);
+      return [injectedValue(this.#history, each).links].flat().some(isOnLink);
+    });
+    return fault === undefined ? '' : `during the ${faultNoun(fault)} that began at ${moment(fault.atMs)}`;
+  }
+
+  /** A copy that a power failure took from the node in this downtime, although another copy survived. */
+  partialLoss(node: string, { from, until }: Downtime): string[] {
+    const isLost = ({ removed, removal }: StoredCopy): boolean =>
+      removed >= from && removed <= until && (removal === 'power' || removal === 'name');
+    const copy = this.#trail.filesOf(node).find(isLost);
+    return copy === undefined ? [] : [`that took the copy in ${copy.file.path}, which was not durable`];
+  }
+
+  restart(node: string, downtime: Downtime): string {
+    return `${node} restarted at ${this.#time(downtime.until)}, after ${this.#crash(downtime)}`;
+  }
+
+  /** `trail` is that of the value in the message. */
+  sending(transfer: Transfer, what: string, trail: Trail): string {
+    const { from, to, sent } = transfer;
+    const sender = this.#sender(transfer);
+    const isSameSender = (each: Transfer): boolean => this.#sender(each) === sender && each.sent < sent;
+    const again = trail.carriers.some(isSameSender) ? ' again' : '';
+    const site = sender === from ? this.#site(sent) : '';
+    return `${sender} sent ${what}${again} at ${this.#time(sent)}, to ${to}${site}`;
+  }
+
+  storedTwice(node: string, [first, second]: Extract<Finding, { kind: 'repeated' }>['copies']): string[] {
+    return [
+      `${node} wrote it to ${first.file.path} at ${this.#time(first.written)}`,
+      `${node} wrote it to that file again at ${this.#time(second.written)}${this.#site(second.written)}`,
+    ];
+  }
+
+  election({ node, fromMs, isObserved, group }: NodeSpan): string {
+    const role = group === undefined ? 'the leader' : `the leader of ${group}`;
+    return `${node} became ${role} ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
+  }
+
+  /** The observer's response, and whose state it had. Empty if the response is not known. */
+  read(how: string, election?: NodeSpan): string[] {
+    const { path, suspect } = this.#finding;
+    if (path === undefined) return [];
+    const { response, sources, isLocal } = path;
+    const { from, sent } = response;
+    const sinceMs = this.#trail.differences.msAt(sent) - (election?.fromMs ?? NEVER);
+    const isRecent = sinceMs >= 0 && sinceMs < RECENT_MS && !election!.isObserved;
+    const when = `at ${this.#time(sent)}${isRecent ? `, ${duration(sinceMs)} after that election,` : ''}`;
+    const others = sources?.filter((node) => node !== from) ?? [];
+    const own = `, from its own state${isLocal && this.#trail.nodes.length > 1 ? ' and without hearing from another node' : ''}`;
+    const origin = others.length > 0 ? `, from the state of ${listed(others)}` : sources ? own : '';
+    const server = election?.node === from ? from : this.#withRole(from, sent);
+    const read = operationText(this.#history, suspect.observer!);
+    return [`${when} ${server} answered ${read} ${how}${origin}${this.#site(sent)}`];
+  }
+
+  #sender({ from }: Transfer): string {
+    return this.#trail.nodes.includes(from) ? from : 'a client';
+  }
+
+  #crash({ end, from }: Downtime): string {
+    return `${ENDS[end]} at ${this.#time(from)}`;
+  }
+
+  #leaderAt(at: number): string | undefined {
+    const [term, ...rivals] = this.#finding.leaders.at(at);
+    return rivals.length === 0 ? term?.node : undefined;
+  }
+
+  /** A polled role may be out of date, so only a logged one makes a node a follower. */
+  #withRole(node: string, at: number): string {
+    const leader = this.#leaderAt(at);
+    const [term] = this.#finding.leaders.at(at);
+    const isFollower =
+      leader !== undefined && leader !== node && !term!.isObserved && term!.group === undefined;
+    return isFollower ? `the follower ${node}` : nodesText([node], this.#trail.nodes, leader);
+  }
+
+  #time(at: number): string {
+    return moment(this.#trail.differences.msAt(at));
+  }
+
+  /** The frames that both responses begin with are those of a function that sends every response. */
+  #site(at: number): string {
+    const { actions } = this.#trail.differences;
+    const { exposure, path } = this.#finding;
+    const { stack } = actions[at]!;
+    const responses = [exposure.response.sent, path?.response.sent ?? at];
+    const other = responses.includes(at) ? actions[responses.find((each) => each !== at) ?? -1]?.stack : [];
+    const own = stack.findIndex(({ file, line }, i) => file !== other?.[i]?.file || line !== other[i]?.line);
+    const site = this.#siteOf(stack.slice(Math.max(0, own)));
+    return site === undefined ? '' : ` (${site})`;
+  }
+}

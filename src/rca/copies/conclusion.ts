@@ -1,0 +1,71 @@
+/** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
+import type { Cause } from '../../views/report.ts';
+import { type ConclusionInput, conclusionOf } from '../conclusion/conclusion.ts';
+import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
+import { storyOf } from '../conclusion/story.ts';
+import { clauseOf } from '../conclusion/wording/clauses.ts';
+import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
+import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
+import type { SiteOf } from './clauses.ts';
+import type { Finding, KnownFinding } from './finding.ts';
+import { findingSentences } from './sentences.ts';
+
+type Defect = NonNullable<Cause['diagnosis']>;
+
+const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
+  lost: { stage: 'durable', defect: 'missing' },
+  failover: { stage: 'replicated', defect: 'missing' },
+  'former-leader-write': { stage: 'replicated', defect: 'out-of-order' },
+  'former-leader-read': { stage: 'observed', defect: 'missing' },
+  stale: { stage: 'observed', defect: 'missing' },
+  overwritten: { stage: 'retained', defect: 'out-of-order' },
+  'not-recovered': { stage: 'restored', defect: 'missing' },
+  'not-applied': { stage: 'unknown', defect: 'unknown' },
+  rejected: { stage: 'acknowledged', defect: 'missing' },
+  repeated: { stage: 'applied', defect: 'repeated' },
+};
+/** The decoded calls of one node cannot show whether another node had a copy at these stages. */
+const STAGES_OF_COPIES: readonly Diagnosis['stage'][] = ['durable', 'restored', 'observed', 'unknown'];
+const FAULTS_LISTED_MAX = 3;
+
+/** False if the experiments could not change the conclusion. */
+export function mayNeedCopies(diagnosis: Diagnosis | undefined): boolean {
+  return diagnosis === undefined || STAGES_OF_COPIES.includes(diagnosis.stage);
+}
+
+/** Decoded calls quote statements and source lines, so they lead unless the data had several copies. */
+export function isDecisive(
+  finding: Finding | undefined,
+  diagnosis: Diagnosis | undefined,
+): finding is KnownFinding {
+  if (finding === undefined || finding.kind === 'unknown' || !mayNeedCopies(diagnosis)) return false;
+  if (diagnosis === undefined || diagnosis.stage === 'unknown') return true;
+  const { kind, trail, leaders } = finding;
+  if (kind === 'stale' || kind === 'not-applied') return false;
+  const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
+  return diagnosis.stage === 'observed' || leaders.terms.length > 0 || storing.length > 1;
+}
+
+export function conclusionOfCopies(
+  input: ConclusionInput,
+  finding: KnownFinding,
+  siteOf: SiteOf,
+): Required<Pick<Cause, 'conclusion' | 'diagnosis'>> {
+  const violation = storyOf(input).facts.find(({ kind }) => kind === 'violation');
+  const context = [...neededFaults(input), ...(violation ? [clauseOf(violation, undefined, input)] : [])];
+  return {
+    conclusion: [
+      ...findingSentences(finding, input.faults, siteOf),
+      ...context.map((clause) => sentence(clause, input.nodes)),
+      conclusionOf(input).at(-1)!,
+    ],
+    diagnosis: DEFECTS[finding.kind],
+  };
+}
+
+function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {
+  if (faults.length === 0) return ['the failure needs no fault'];
+  if (!isMinimal) return [];
+  const names = faults.map((fault) => `the ${faultNoun(fault)} at ${moment(fault.atMs)}`);
+  return [`the failure needs ${faults.length > FAULTS_LISTED_MAX ? faultCounts(faults) : listed(names)}`];
+}

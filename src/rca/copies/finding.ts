@@ -1,0 +1,153 @@
+/**
+ * Decides what the copies of a write say about a failure. For example, n3 acknowledges a write while it is
+ * the only holder, n1 becomes the leader without a copy, and a read at n1 misses the write: that is a
+ * `failover`. A finding has only nodes and moments of the recorded run, so each of its claims is observed.
+ */
+import type { NodeSpan } from '../../views/node-spans.ts';
+import type { Evidence } from './evidence.ts';
+import { Leaders } from './leaders.ts';
+import type { ReadPath } from './read-path.ts';
+import type { StoredCopy } from './stored-copies.ts';
+import { type Downtime, isByCrash, isHeld, isLoss } from './trail.ts';
+import { NEVER, type Transfer } from './transfers.ts';
+
+export type Mechanism =
+  /** No node had the write any more. */
+  | { readonly kind: 'lost' }
+  /** A node that lacked the write became the leader. */
+  | { readonly kind: 'failover'; readonly election: NodeSpan }
+  /** A node still acted as the leader after this election, and accepted the write or answered the read. */
+  | {
+      readonly kind: 'former-leader-write' | 'former-leader-read';
+      readonly election: NodeSpan;
+      readonly node: string;
+    }
+  /** The read used only nodes that lacked the write. */
+  | { readonly kind: 'stale' }
+  /** The read's node had the write, and then this message brought the older value on its way. */
+  | { readonly kind: 'overwritten'; readonly node: string; readonly origin: Transfer }
+  /** The read's node had the write in a file, and had restarted since. */
+  | { readonly kind: 'not-recovered'; readonly node: string; readonly downtime: Downtime }
+  /** The read's node had received the write, and nothing shows why it did not use the write. */
+  | { readonly kind: 'not-applied'; readonly node: string }
+  /** The write was reported as failed, and a read returned it. */
+  | { readonly kind: 'rejected' }
+  /** The write took effect twice. This message brought it on its way again, and the node stored it again. */
+  | {
+      readonly kind: 'repeated';
+      readonly node: string;
+      readonly copies: readonly [StoredCopy, StoredCopy];
+      readonly origin: Transfer;
+    }
+  | { readonly kind: 'unknown' };
+
+interface Facts extends Evidence {
+  readonly path: ReadPath | undefined;
+  readonly leaders: Leaders;
+}
+
+export type Finding = Facts & Mechanism;
+export type KnownFinding = Exclude<Finding, { readonly kind: 'unknown' }>;
+
+export function findingOf(
+  evidence: Evidence,
+  path: ReadPath | undefined,
+  terms: readonly NodeSpan[],
+): Finding {
+  const at = Math.min(evidence.at, path?.response.sent ?? NEVER);
+  const facts = { ...evidence, at, path, leaders: new Leaders(terms, evidence.trail, path) };
+  const mechanism = evidence.suspect.symptom === 'extra' ? surplus(facts) : (loss(facts) ?? badRead(facts));
+  return { ...facts, ...(mechanism ?? { kind: 'unknown' }) };
+}
+
+/** What took the write from the system as a whole. */
+function loss(facts: Facts): Mechanism | undefined {
+  const { trail, at } = facts;
+  const losses = trail.nodes.map((node) => trail.holding(node, at)).filter(isLoss);
+  // A node that discards the write may only be following a leader that lacks it.
+  if (trail.isGone(at) && losses.every(isByCrash)) return { kind: 'lost' };
+  return lackingLeader(facts) ?? (trail.isGone(at) ? { kind: 'lost' } : undefined);
+}
+
+function lackingLeader({ trail, leaders, path, exposure, at }: Facts): Mechanism | undefined {
+  const { differences } = trail;
+  const lacked = ({ node, fromMs }: NodeSpan): boolean => {
+    const holding = trail.holding(node, at);
+    return isLoss(holding) ? differences.msAt(holding.at) <= fromMs : !isHeld(holding);
+  };
+  // The leader of a system with shards need not be a replica of this data.
+  const isReplica = ({ node }: NodeSpan): boolean =>
+    path?.sources === undefined ||
+    path.sources.includes(node) ||
+    trail.carriers.some(({ to }) => to === node) ||
+    (path.returned?.trail.filesOf(node).length ?? 0) > 0;
+  const { sent } = exposure.response;
+  const former = leaders.at(sent).find(({ node }) => trail.memoryOf(node).some(({ from }) => from <= sent));
+  const election = leaders
+    .begunBy(at, path?.sources)
+    .find(
+      (term) => term.fromMs > (former?.fromMs ?? differences.msAt(sent)) && lacked(term) && isReplica(term),
+    );
+  if (election === undefined) return undefined;
+  return former === undefined || election.fromMs > differences.msAt(sent)
+    ? { kind: 'failover', election }
+    : { kind: 'former-leader-write', election, node: former.node };
+}
+
+/** Why the nodes that answered the read did not show a write that still existed. */
+function badRead(facts: Facts): Mechanism | undefined {
+  const { trail, leaders, path, at } = facts;
+  if (path?.sources === undefined) return undefined;
+  const [source, ...others] = path.sources;
+  const election = others.length === 0 ? leaders.successorOf(source!, at) : undefined;
+  if (election !== undefined) return { kind: 'former-leader-read', election, node: source! };
+  const node = path.sources.find((each) => isHeld(trail.holding(each, at)));
+  if (node === undefined) return { kind: 'stale' };
+  const origin = returnOfOldValue(facts, node);
+  if (origin !== undefined) return { kind: 'overwritten', node, origin };
+  const downtime = trail.downtimesOf(node).findLast(({ until }) => until < at);
+  if (downtime === undefined || !isHeld(trail.holding(node, downtime.until)))
+    return { kind: 'not-applied', node };
+  // A node that has shown the write since its restart has recovered it.
+  const isShown = ({ from, to, sent }: Transfer): boolean =>
+    from === node && !trail.nodes.includes(to) && sent > downtime.until && sent < at;
+  return trail.carriers.some(isShown)
+    ? { kind: 'not-applied', node }
+    : { kind: 'not-recovered', node, downtime };
+}
+
+function returnOfOldValue({ trail, suspect, path, at }: Facts, node: string): Transfer | undefined {
+  const { history } = trail.differences;
+  const { op, trail: old } = path?.returned ?? {};
+  if (op === undefined || old === undefined || op > history.pairOf(suspect.op)) return undefined;
+  // In a collection or a total, one value does not replace another.
+  const result = history.valueAt(history.pairOf(suspect.observer!));
+  if (![history.valueAt(op)].flat().includes(result)) return undefined;
+  const last = old.receiptsOf(node, path!.request.received).at(-1);
+  // A message with both values is a log or a snapshot, which has them in an order that is not known.
+  if (last === undefined || trail.receiptsOf(node, at).some(({ received }) => received >= last.received))
+    return undefined;
+  return old.originOf(last, (each) => trail.memoryOf(each)[0]?.from ?? NEVER);
+}
+
+function surplus({ trail, suspect, at }: Facts): Mechanism | undefined {
+  const { differences } = trail;
+  if (differences.history.outcomeOf(suspect.op) === 'fail') return { kind: 'rejected' };
+  const repeats = trail.nodes.flatMap((node): Extract<Mechanism, { kind: 'repeated' }>[] => {
+    const [first, ...later] = trail
+      .filesOf(node)
+      .filter(({ written, isMapped }) => written < at && !isMapped);
+    const receiptOf = ({ written }: StoredCopy) => trail.receiptsOf(node, written).at(-1);
+    const second = later.find(
+      (copy) =>
+        copy.file === first!.file &&
+        first!.removed > copy.written &&
+        (receiptOf(copy)?.received ?? -1) > first!.written &&
+        differences.differAlike(first!.written, copy.written),
+    );
+    if (second === undefined) return [];
+    const origin = trail.originOf(receiptOf(second)!, () => first!.written);
+    return [{ kind: 'repeated', node, copies: [first!, second], origin }];
+  });
+  return repeats.sort((a, b) => a.copies[1].written - b.copies[1].written)[0];
+}

@@ -1,0 +1,101 @@
+/**
+ * Follows a written value through a simulated run by experiment, without knowing any protocol or file format.
+ *
+ * Suppose that a read has missed "write 17". A replay in which the client writes 18 takes the same actions at
+ * the same times, and the messages and file writes that differ are those that hold the value. They show which
+ * nodes received it, synced it and lost it. If the reader's node has heard from others during the read, a
+ * further replay renames the value that the read returned, and thus shows whose copy that was.
+ */
+import type { Plan } from '../../core/plan.ts';
+import type { Reproduction } from '../../core/reproduction.ts';
+import { nodeSpansOf } from '../../views/node-spans.ts';
+import type { ConclusionInput } from '../conclusion/facts.ts';
+import { Differences, type RecordedActions } from './differences.ts';
+import { type Evidence, evidenceOf, lastMomentOf } from './evidence.ts';
+import { type Finding, findingOf } from './finding.ts';
+import { observedPath, pathOfRequest, pathOfResult, type ReadPath } from './read-path.ts';
+import { Renaming } from './renaming.ts';
+import { returnedWrite, type Suspect, suspectedWrites } from './suspects.ts';
+import { Trail } from './trail.ts';
+import { type Transfer, transfersOf } from './transfers.ts';
+
+/** Records a replay with its actions. Null if there is no time for it. */
+export type Recorder = (run: Reproduction) => Promise<RecordedActions | null>;
+
+export type FollowedRun = RecordedActions &
+  Pick<ConclusionInput, 'anomaly' | 'nodes' | 'logs' | 'faults' | 'outages' | 'leaderships'>;
+
+/** A value that selects a partition or a place in a sorted list changes the course of the run. */
+const NAMES_MAX = 3;
+const REPLAYS_MAX = 6;
+
+/** `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. */
+export async function followValue(
+  reproduction: Reproduction,
+  run: FollowedRun,
+  record: Recorder,
+): Promise<Finding | undefined> {
+  const suspects = suspectedWrites(run.history, run.anomaly);
+  if (suspects.length === 0) return undefined;
+  const experiments = new Experiments(reproduction, run, record);
+  for (const suspect of suspects) {
+    const evidence = await experiments.follow(suspect);
+    if (evidence === undefined) continue;
+    const leaders = nodeSpansOf({ ...run, endMs: Infinity }).filter(({ kind }) => kind === 'leader');
+    return findingOf(evidence, await experiments.pathOf(evidence), leaders);
+  }
+  return undefined;
+}
+
+class Experiments {
+  readonly #reproduction: Reproduction;
+  readonly #run: FollowedRun;
+  readonly #record: Recorder;
+  readonly #renaming: Renaming;
+  readonly #transfers: readonly Transfer[];
+  #replaysLeft = REPLAYS_MAX;
+
+  constructor(reproduction: Reproduction, run: FollowedRun, record: Recorder) {
+    this.#reproduction = reproduction;
+    this.#run = run;
+    this.#record = record;
+    this.#renaming = new Renaming(reproduction.plan, run.history, reproduction.scenario.concurrency);
+    this.#transfers = transfersOf(run.actions);
+  }
+
+  /** Another name is tried only if the runs have parted ways before the observer completed. */
+  async follow(suspect: Suspect): Promise<Evidence | undefined> {
+    for await (const trail of this.#trails(this.#renaming.ofValue(suspect, suspect.isId))) {
+      const evidence = evidenceOf(suspect, trail);
+      if (evidence !== undefined || trail.differences.end > lastMomentOf(trail, suspect.observer))
+        return evidence;
+    }
+    return undefined;
+  }
+
+  async pathOf({ suspect, trail, at }: Evidence): Promise<ReadPath | undefined> {
+    const { observer } = suspect;
+    const path = observer === undefined ? undefined : observedPath(trail, observer);
+    if (path === undefined || suspect.symptom === 'extra') return path;
+    const holders = trail.holders(Math.min(at, path.response.sent));
+    // Without a copy to choose from, the path of the read does not matter.
+    if (holders.length === 0 || (path.isLocal && !holders.includes(path.response.from))) return path;
+    const returned = returnedWrite(this.#run.history, suspect);
+    if (returned === undefined && path.isLocal) return path;
+    const plans = returned ? this.#renaming.ofValue(returned, false) : this.#renaming.ofKey(observer!);
+    for await (const other of this.#trails(plans))
+      if (other.differences.end > path.response.sent)
+        return returned ? pathOfResult(path, returned.op, other) : pathOfRequest(path, other);
+    return path;
+  }
+
+  async *#trails(plans: Iterable<Plan>): AsyncGenerator<Trail> {
+    let names = 0;
+    for (const plan of plans) {
+      if (names++ === NAMES_MAX || this.#replaysLeft-- <= 0) return;
+      const other = await this.#record({ ...this.#reproduction, plan });
+      if (other === null) this.#replaysLeft = 0;
+      else yield new Trail(new Differences(this.#run, other), this.#transfers, this.#run.nodes);
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/** The sentences for a finding: the acknowledgement, what became of the copies, and the read. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import type { NodeSpan } from '../../views/node-spans.ts';
+import { nodesText, sentence } from '../conclusion/wording/phrases.ts';
+import { Clauses, type SiteOf } from './clauses.ts';
+import type { Finding, KnownFinding } from './finding.ts';
+import { isByCrash, isLoss, type Loss } from './trail.ts';
+
+const HEADLINES: Readonly<Record<KnownFinding['kind'], string>> = {
+  lost: 'Every copy of a write was lost',
+  failover: 'A node that lacked a write became the leader',
+  'former-leader-write': 'A former leader accepted a write that its successor lacked',
+  'former-leader-read': 'A former leader answered a read',
+  stale: 'A read used only nodes that lacked a write',
+  overwritten: 'An older value arrived after a newer write',
+  'not-recovered': 'A restarted node answered without a write that was on its disk',
+  'not-applied': 'A node answered without a write that it had received',
+  rejected: 'A write took effect although it was reported as failed',
+  repeated: 'A write was delivered and stored twice',
+};
+const NOT_APPLIED = 'the copies do not show whether it had yet to apply the write, or had discarded it';
+
+export function findingSentences(
+  finding: KnownFinding,
+  faults: readonly FaultRecord[],
+  siteOf: SiteOf,
+): string[] {
+  const [opening, ...others] = clausesOf(finding, new Clauses(finding, faults, siteOf));
+  return [[`${HEADLINES[finding.kind]}: ${opening!.join('')}`], ...others]
+    .filter((clauses) => clauses.length > 0)
+    .map((clauses) => sentence(clauses.join('; '), finding.trail.nodes));
+}
+
+/** One list of clauses for each sentence. */
+function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
+  const { trail, at, path } = finding;
+  const lost = trail.nodes
+    .map((node) => [node, trail.holding(node, at)] as const)
+    .filter((entry): entry is [string, Loss] => isLoss(entry[1]));
+  const losses = say.losses(lost);
+  const spread = [say.exposure(), say.spread(lost.some(([, loss]) => isByCrash(loss)))];
+  const election = recentElection(finding);
+  const elected = election === undefined ? [] : [say.election(election)];
+  const missed = [...elected, ...say.read('without the write', election)];
+  switch (finding.kind) {
+    case 'lost':
+      return [spread, [...losses, ...neverReceived(finding)]];
+    case 'failover': {
+      const leader = finding.election;
+      const read = path?.sources?.includes(leader.node) ? say.read('without the write', leader) : [];
+      return [spread, [...say.state(leader.node), ...losses], [say.election(leader), ...read]];
+    }
+    case 'former-leader-write': {
+      const rivalry = `${say.election(finding.election)}, but ${finding.node} had not stepped down`;
+      return [spread, [rivalry, ...say.state(finding.election.node), ...losses]];
+    }
+    case 'former-leader-read': {
+      const rivalry = `${say.election(finding.election)}, but ${finding.node} did not step down`;
+      return [[say.exposure()], [rivalry, ...say.state(finding.node)], say.read('without the write')];
+    }
+    case 'stale':
+      return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
+    case 'overwritten': {
+      const old = say.sending(finding.origin, 'the older value', path!.returned!.trail);
+      const order = `${old}, and it reached ${finding.node} after the write`;
+      return [[say.exposure()], [order], say.read('with the older value')];
+    }
+    case 'not-recovered': {
+      const { node, downtime } = finding;
+      const restart = [say.restart(node, downtime), ...say.partialLoss(node, downtime)].join(' ');
+      return [[say.exposure()], [...say.state(node), restart], missed];
+    }
+    case 'not-applied':
+      return [[say.exposure()], [...say.state(finding.node), ...missed], [NOT_APPLIED]];
+    case 'rejected':
+      return [spread, [...elected, ...say.read('with the write', election)]];
+    case 'repeated': {
+      const { node, copies, origin } = finding;
+      const [first, second] = say.storedTwice(node, copies);
+      const downtimes = trail.nodes.includes(origin.from) ? trail.downtimesOf(origin.from) : [];
+      const restart = downtimes.findLast(({ until }) => until > copies[0].written && until < origin.sent);
+      const restarted = restart === undefined ? [] : [say.restart(origin.from, restart)];
+      return [[say.exposure()], [first!, ...restarted, say.sending(origin, 'it', trail), second!]];
+    }
+  }
+}
+
+/** The last election since the write, if its winner was a source of the read. */
+function recentElection({ leaders, path, suspect, trail, at }: Finding): NodeSpan | undefined {
+  const last = leaders.begunBy(at, path?.sources).at(-1);
+  const writtenMs = trail.differences.msAt(trail.differences.invokedAt(suspect.op));
+  return last && last.fromMs > writtenMs && path?.sources?.includes(last.node) ? last : undefined;
+}
+
+function neverReceived({ trail, at }: Finding): string[] {
+  const nodes = trail.nodes.filter((node) => trail.holding(node, at).state === 'never');
+  return nodes.length === 0 ? [] : [`${nodesText(nodes, trail.nodes)} had never received it`];
+}

@@ -1,0 +1,132 @@
+/** Selects the writes whose copies may explain an anomaly, and the operation that revealed the anomaly. */
+import { type History, NONE } from '../../core/history/history.ts';
+import { type AnomalySymptom, anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
+import type { Anomaly } from '../../core/verdict/verdict.ts';
+import { fieldsOf } from '../conclusion/facts.ts';
+import { findPayload, leavesOf, type Payload } from './payload.ts';
+
+export interface Suspect extends Payload {
+  /** The history index of the invocation that revealed the anomaly. A queue's lost message has none. */
+  readonly observer: number | undefined;
+  /** `missing`: the observer should have seen the write. `extra`: it has seen too much of the write. */
+  readonly symptom: 'missing' | 'extra';
+  /** The checker identifies the write by its value, so other operations with that value repeat the write. */
+  readonly isId: boolean;
+}
+
+/** The other symptoms are not about one write. */
+const SYMPTOMS: Partial<Record<AnomalySymptom, Suspect['symptom']>> = {
+  missing: 'missing',
+  'too-low': 'missing',
+  nonlinearizable: 'missing',
+  inconsistent: 'missing',
+  extra: 'extra',
+  'too-high': 'extra',
+};
+
+/** The most likely comes first. Only an experiment shows whether the observer has missed a suspect. */
+export function suspectedWrites(history: History, anomaly: Anomaly): Suspect[] {
+  const symptom = SYMPTOMS[anomalyTraits(anomaly).symptom];
+  if (symptom === undefined) return [];
+  const observer = observerOf(history, anomaly);
+  const id = idOf(anomaly);
+  const suspect = (op: number, each: Suspect['symptom'], by = observer, key = anomaly.key): Suspect[] => {
+    const payload = history.accessAt(op) === 'write' ? findPayload(history, op, key, id) : undefined;
+    if (payload === undefined || op === by) return [];
+    return [{ ...payload, observer: by, symptom: each, isId: payload.value === id }];
+  };
+  const { missedOp, failedOps = [], misapplied, edges = [] } = anomaly;
+  const declared = [
+    ...(missedOp === undefined ? [] : suspect(missedOp, 'missing')),
+    ...(misapplied?.writes ?? []).flatMap(({ op, effect }) =>
+      suspect(op, effect === 'lost' ? 'missing' : 'extra'),
+    ),
+    ...failedOps.flatMap((op) => suspect(op, 'extra')),
+    // In a cycle of transactions, an anti-dependency leads from a reader to the write that it has missed.
+    ...edges.flatMap(({ type, from, to, key }) => (type === 'rw' ? suspect(to, 'missing', from, key) : [])),
+  ];
+  // A checker that has accounted for a wrong total has cleared the other writes of its witness.
+  const cited = misapplied === undefined ? citedWrites(history, anomaly, observer) : [];
+  const observed = observer === undefined ? [] : leavesOf(resultOf(history, observer));
+  const suspects = cited.flatMap((op) => suspect(op, symptom));
+  const named = suspects.filter(({ isId }) => isId);
+  const others = named.length > 0 ? named : suspects.filter(({ value }) => !observed.includes(value));
+  const isRegister = anomalyTraits(anomaly).symptom === 'nonlinearizable' && observed.length <= 1;
+  const last = isRegister && observer !== undefined ? lastMissedWrite(history, observer, anomaly.key) : [];
+  return [...declared, ...last.flatMap((op) => suspect(op, symptom)), ...others].filter(
+    (each, i, all) => all.findIndex(({ op }) => op === each.op) === i,
+  );
+}
+
+/** A node need not pass on or keep a value that a later write has replaced, so the last write says more. */
+function lastMissedWrite(history: History, observer: number, key: Anomaly['key']): number[] {
+  const returned = writesReturnedBy(history, observer, key);
+  if (history.accessAt(observer) !== 'read' || returned.some((op) => history.outcomeOf(op) === 'info'))
+    return [];
+  const since = Math.max(-1, ...returned.map((op) => history.pairOf(op)));
+  return writesBefore(history, observer, key)
+    .filter((op) => op > since && history.outcomeOf(op) === 'ok' && history.pairOf(op) < observer)
+    .slice(-1);
+}
+
+/** The first write of the anomaly's value; then the witness's operations and the writes that they returned. */
+function citedWrites(history: History, anomaly: Anomaly, observer: number | undefined): number[] {
+  const [id, { key, ops }] = [idOf(anomaly), anomaly];
+  const first = writesBefore(history, history.length, key).find(
+    (op) => id !== undefined && findPayload(history, op, key, id)?.value === id,
+  );
+  const seen = ops.flatMap((op) => (op === observer ? [] : writesReturnedBy(history, op, key)));
+  return [...(first === undefined ? [] : [first]), ...[...ops, ...seen].sort((a, b) => b - a)];
+}
+
+/** Another write that the observer has returned. A total shows none, and probably contains the first. */
+export function returnedWrite(history: History, { observer, key, op }: Suspect): Payload | undefined {
+  if (observer === undefined || history.accessAt(observer) !== 'read') return undefined;
+  const isTotal = leavesOf(resultOf(history, observer)).some((value) => value !== 0);
+  const earlier = isTotal ? writesBefore(history, op, key) : [];
+  const write = [
+    ...writesReturnedBy(history, observer, key),
+    ...earlier.filter((each) => history.outcomeOf(each) === 'ok'),
+  ].find((each) => each !== op);
+  return write === undefined ? undefined : findPayload(history, write, key);
+}
+
+/** A witness may continue after the wrong result. Unless its checker names that, it is the last read. */
+function observerOf(history: History, { ops, detail }: Anomaly): number | undefined {
+  const { culprit, last } = fieldsOf(detail);
+  const completed = ops
+    .filter((op) => history.pairOf(op) !== NONE && history.outcomeOf(op) !== 'info')
+    .sort((a, b) => history.pairOf(a) - history.pairOf(b));
+  const named = completed.find((op) => op === (culprit ?? last));
+  const read = completed.findLast((op) => history.accessAt(op) !== 'write');
+  return named ?? read ?? (ops.length > 1 ? completed.at(-1) : undefined);
+}
+
+/** The value by which the checker identifies the write. */
+function idOf({ detail }: Anomaly): unknown {
+  const { id, element, value, lost } = fieldsOf(detail);
+  return id ?? element ?? value ?? (Array.isArray(lost) ? lost[0] : undefined);
+}
+
+function resultOf(history: History, op: number): unknown {
+  return history.outcomeOf(op) === 'ok' ? history.valueAt(history.pairOf(op)) : undefined;
+}
+
+/** The writes that had begun when the read completed, and whose values are in its result; latest first. */
+function writesReturnedBy(history: History, read: number, key: Anomaly['key']): number[] {
+  if (history.accessAt(read) !== 'read' || history.pairOf(read) === NONE) return [];
+  const values = new Set(leavesOf(resultOf(history, read)));
+  return writesBefore(history, history.pairOf(read), key)
+    .filter((op) => values.has(findPayload(history, op, key)?.value as string | number))
+    .reverse();
+}
+
+function writesBefore(history: History, end: number, key: Anomaly['key']): number[] {
+  const writes: number[] = [];
+  for (let op = 0; op < end; op++) {
+    if (history.typeAt(op) !== 'invoke' || !history.isClient(op) || history.accessAt(op) !== 'write')
+      continue;
+    if ((history.keyAt(op) ?? key) === key) writes.push(op);
+  }
+  return writes;
+}
