@@ -12,7 +12,7 @@ export interface Span {
   end: number;
 }
 
-/** A number is given as text, unless it is in PostgreSQL's binary format. A huge value is cut off. */
+/** A number is given as text, except for PostgreSQL's binary rows and fractions. A huge value is cut off. */
 export type Value = Uint8Array | null;
 
 /** A Redis map is a list of alternating keys and values. */

@@ -34,6 +34,15 @@ const ONE_WAY_NAMES: Readonly<Record<string, string>> = {
 };
 /** The client does not respond to AuthenticationOk and AuthenticationSASLFinal. */
 const FINAL_AUTHENTICATIONS: readonly number[] = [0, 12];
+/** The sizes of `int8`, `int2` and `int4`, by the OID of the type. */
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 20: 8, 21: 2, 23: 4 };
+const BINARY_FORMAT = 1;
+
+interface PreparedStatement {
+  readonly text: string;
+  /** The OIDs of the parameters, as the client has declared them or the server has described them. */
+  types: readonly number[];
+}
 
 /** What the server has yet to send for a call. An Execute and its Sync have one entry each. */
 interface Pending {
@@ -42,6 +51,8 @@ interface Pending {
   until: 'byte' | 'result' | 'ready' | 'sync' | number;
   /** How many CopyDone and CopyFail messages the client had sent before. */
   readonly copies: number;
+  /** The statements whose ParameterDescription is due. */
+  readonly described: (PreparedStatement | undefined)[];
   readonly results: SqlResult[];
   rows?: Value[][] | undefined;
   rowCount: number;
@@ -65,11 +76,12 @@ export class PostgresDecoder implements ProtocolDecoder {
   readonly #wire: Wire;
   readonly #sql: SqlCalls;
   readonly #pending: Pending[] = [];
-  readonly #statements = new Map<string, string>();
+  readonly #statements = new Map<string, PreparedStatement>();
   readonly #portals = new Map<string, { text: string | undefined; parameters: Value[] }>();
   /** The number of messages that belong to no call yet, and the SQL that they have parsed. */
   #unassigned = 0;
   #parsed: string | undefined;
+  readonly #described: Pending['described'] = [];
   #copies = 0;
   /** The writes outside a transaction that the next Sync commits together. */
   #uncommitted: Call[] = [];
@@ -89,7 +101,7 @@ export class PostgresDecoder implements ProtocolDecoder {
       while (client.available < HEADER_BYTES) yield;
       const type = String.fromCharCode(client.byteAt(0));
       expectThat(CLIENT_TYPES.includes(type));
-      const body = yield* takeBody(client, 'QPBEC'.includes(type));
+      const body = yield* takeBody(client, 'QPBDEC'.includes(type));
       this.#onClientMessage(type, new Fields(body));
     }
   }
@@ -152,16 +164,18 @@ export class PostgresDecoder implements ProtocolDecoder {
 
   #onPreparation(type: string, fields: Fields): void {
     this.#unassigned++;
-    if (type === 'D') return;
     const name = fields.string();
-    if (type === 'P') {
+    if (type === 'D') {
+      if (name.startsWith('S') && this.#described.length < PENDING_MAX)
+        this.#described.push(this.#statements.get(name.slice(1)));
+    } else if (type === 'P') {
       this.#parsed = fields.string();
-      remember(this.#statements, name, this.#parsed);
+      remember(this.#statements, name, { text: this.#parsed, types: readIntegers(fields, 4) });
     } else if (type === 'B') {
-      const text = this.#statements.get(fields.string());
+      const { text, types = [] } = this.#statements.get(fields.string()) ?? {};
       remember(this.#portals, name, {
         text,
-        parameters: this.#wire.keepsValues ? readParameters(fields) : [],
+        parameters: this.#wire.keepsValues ? readParameters(fields, types) : [],
       });
     } else (name.startsWith('S') ? this.#statements : this.#portals).delete(name.slice(1));
   }
@@ -187,7 +201,8 @@ export class PostgresDecoder implements ProtocolDecoder {
   }
 
   #await(call: Call, until: Pending['until']): void {
-    enqueue(this.#pending, { call, until, copies: this.#copies, results: [], rowCount: 0 });
+    const described = this.#described.splice(0);
+    enqueue(this.#pending, { call, until, copies: this.#copies, described, results: [], rowCount: 0 });
     this.#unassigned = 0;
     this.#parsed = undefined;
   }
@@ -222,6 +237,10 @@ export class PostgresDecoder implements ProtocolDecoder {
     } else if (type === 'E') this.#onError(readError(fields), pending);
     else if (type === 'K') this.#wire.session.id = fields.bigEndian(4);
     else if (type === 'G') pending.isCopyIn = true;
+    else if (type === 't') {
+      const statement = pending.described.shift();
+      if (statement !== undefined) statement.types = readIntegers(fields, 4);
+    }
     // Replication starts, or the server waits for a password.
     else if (type === 'W' || (type === 'R' && !FINAL_AUTHENTICATIONS.includes(fields.bigEndian(4))))
       this.#complete(pending);
@@ -290,10 +309,23 @@ function startupUser(packet: Buffer): string | undefined {
   return undefined;
 }
 
-/** The format codes precede the values. */
-function readParameters(fields: Fields): Value[] {
-  fields.take(2 * fields.bigEndian(2));
-  return readValues(fields);
+/** The format codes precede the values, and a single code applies to all. Binary integers become text. */
+function readParameters(fields: Fields, types: readonly number[]): Value[] {
+  const formats = readIntegers(fields, 2);
+  return readValues(fields).map((value, i) => {
+    const isBinary = formats[formats.length === 1 ? 0 : i] === BINARY_FORMAT;
+    if (!isBinary || value === null || value.length !== INTEGER_BYTES[types[i] ?? 0]) return value;
+    const bits = BigInt(`0x${Buffer.from(value).toString('hex')}`);
+    return Buffer.from(String(BigInt.asIntN(8 * value.length, bits)));
+  });
+}
+
+/** Reads a list that starts with its length. */
+function readIntegers(fields: Fields, bytes: 2 | 4): number[] {
+  const integers: number[] = [];
+  for (let left = fields.bigEndian(2); left > 0 && !fields.isAtEnd; left--)
+    integers.push(fields.bigEndian(bytes));
+  return integers;
 }
 
 function readValues(fields: Fields): Value[] {

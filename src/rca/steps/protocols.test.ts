@@ -141,3 +141,29 @@ it('survives any continuation of either protocol', () => {
   });
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
+
+it.each([
+  ['the client declares', [21, 23, 20, 17], []],
+  ['the server describes', [], [21, 23, 20, 17]],
+])('shows binary integer parameters as numbers if %s their types', (_, declared, described) => {
+  const list = (oids) => joined(int(oids.length, 2), ...oids.map((oid) => int(oid)));
+  const prepare = joined(
+    packet('P', 's\0SELECT f($1, $2, $3, $4)\0', list(declared)),
+    described.length > 0 ? packet('D', 'Ss\0') : '',
+    packet('S'),
+  );
+  const description = described.length > 0 ? joined(packet('t', list(described)), packet('n')) : '';
+  const binary = values(int(12, 2), int(-7), joined(int(2 ** 21), int(1)), int(12, 2));
+  const execute = joined(
+    packet('B', '\0s\0', int(1, 2), int(1, 2), binary, int(0, 2)),
+    packet('E', '\0', int(0)),
+  );
+  const common = { connection: 0, timeNs: 0, stack: [] };
+  const messages = messagesOf([
+    { ...common, kind: 'connect', isOpener: true, node: 'api', peer: 'db', port: 1 },
+    ...[joined(STARTUP, prepare), joined(WELCOME, packet('1'), description, READY), execute].map(
+      (data, i) => ({ ...common, kind: 'send', isOpener: i !== 1, data }),
+    ),
+  ]);
+  expect(messageText(messages.at(-1))).toContain('[12, -7, 9007199254740993, 0x000c]');
+});
