@@ -24,6 +24,8 @@ export interface Crash {
   readonly message?: string;
   /** The innermost frame of the user's code, or else the innermost frame. */
   readonly frame?: CrashFrame;
+  /** The class and the first line of the innermost error that this one wraps. */
+  readonly nestedError?: string;
   readonly exitCode?: number;
   readonly signal?: string;
   /** The Compose service that the program belongs to. */
@@ -44,6 +46,8 @@ export class CrashError extends Error {
 }
 
 const CRASH_CHARS_MAX = 600;
+/** Node prints no deeper level of an uncaught error, and errors may refer to each other. */
+const NESTING_MAX = 5;
 
 /** The crash of an `Env` program that has thrown this value. */
 export function handlerCrash(thrown: unknown): Crash {
@@ -51,11 +55,40 @@ export function handlerCrash(thrown: unknown): Crash {
   return { source: 'handler', ...thrownFields(thrown), output: [messageOf(thrown)] };
 }
 
-export type ErrorFields = Pick<Crash, 'errorClass' | 'message' | 'frame'>;
+export type ErrorFields = Pick<Crash, 'errorClass' | 'message' | 'frame' | 'nestedError'>;
 
 export function thrownFields(thrown: unknown): ErrorFields {
   const errorClass = thrown instanceof Error ? String(thrown.name) : undefined;
-  return errorFields(errorClass, messageOf(thrown), framesOf(thrown));
+  return withNestedError(errorFields(errorClass, messageOf(thrown), framesOf(thrown)), nestedErrorOf(thrown));
+}
+
+/** The headline of the innermost error in a property of this one, such as `cause` or `errors`. */
+export function nestedErrorOf(thrown: unknown): string | undefined {
+  let level = thrown instanceof Error ? [thrown] : [];
+  let innermost: Error | undefined;
+  const seen = new Set(level);
+  for (let depth = 0; depth < NESTING_MAX; depth++) {
+    // A getter would run the program's code, so only stored values are read.
+    level = level
+      .flatMap((error) => Object.values(Object.getOwnPropertyDescriptors(error)))
+      .flatMap(({ value }): unknown => value)
+      .filter((value): value is Error => value instanceof Error && !seen.has(value));
+    for (const error of level) seen.add(error);
+    innermost = level[0] ?? innermost;
+  }
+  return innermost && `${innermost.name}: ${innermost.message}`;
+}
+
+/** A wrapper that repeats the message of its nested error needs no second quote of it. */
+export function withNestedError(fields: ErrorFields, headline: string | undefined): ErrorFields {
+  const nestedError = errorFields(undefined, headline ?? '').message?.replace(/:$/, '');
+  const isRepeated = fields.message?.includes(nestedError?.replace(/^\S+: /, '') ?? '');
+  return nestedError === undefined || isRepeated ? fields : { ...fields, nestedError };
+}
+
+/** Empty, or the words that follow the description of a crash. */
+export function nestedErrorSuffix(crash: Crash | undefined): string {
+  return crash?.nestedError === undefined ? '' : `; caused by ${crash.nestedError}`;
 }
 
 export interface NamedPosition {
@@ -98,13 +131,16 @@ export function statusFields(exit: {
 
 /**
  * Equal for one crash under another seed, on another node, and after an edit that moves its line. It has the
- * class, the template of the message, and the function and file of the frame; or else the exit status.
+ * class, the templates of the message and of a nested error, and the function and file of the frame; or else
+ * the exit status.
  */
-export function crashIdentity({ errorClass, message = '', frame, exitCode, signal }: Crash): string {
+export function crashIdentity(crash: Crash): string {
+  const { errorClass, message = '', frame, nestedError, exitCode, signal } = crash;
   // A build changes a file's extension, and a bundler may put a hash into its name.
   const file = frame?.file.replace(/\.\w+$/, '').replace(/(?<=[-.@])\w*\d\w*/g, '#');
   const status = errorClass === undefined && frame === undefined ? (signal ?? exitCode) : undefined;
-  return JSON.stringify([errorClass, messageTemplate(message), frame?.function, file, status]);
+  const nested = nestedError === undefined ? [] : [messageTemplate(nestedError)];
+  return JSON.stringify([errorClass, messageTemplate(message), frame?.function, file, status, ...nested]);
 }
 
 /** An apostrophe inside a word opens no quotation. */

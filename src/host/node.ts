@@ -2,6 +2,7 @@
 import { dirname, join, parse, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { importOwn } from '../catalog/module.ts';
+import { nestedErrorOf } from '../core/crash.ts';
 import { FaultlineError, messageOf } from '../core/errors.ts';
 import { withSettingAliases } from '../core/setting.ts';
 import type { LogEvent, NodeProgram } from '../env/env.ts';
@@ -28,7 +29,7 @@ export function log(event: object): void {
 /** A bug of the program, or of ours: the process dies of it, as any server would. */
 export function crash(error: unknown): never {
   const { name: errorClass, stack } = error instanceof Error ? error : ({} as Partial<Error>);
-  log({ name: 'crashed', error: messageOf(error), errorClass, stack });
+  log({ name: 'crashed', error: messageOf(error), errorClass, stack, nestedError: nestedErrorOf(error) });
   process.exit(1);
 }
 

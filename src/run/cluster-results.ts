@@ -1,6 +1,7 @@
 /** The results of what the cluster observed, and the history does not show: crashes, health, a standstill. */
 
 import type { NodeExit, NodeHealth } from '../core/cluster.ts';
+import { nestedErrorSuffix } from '../core/crash.ts';
 import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
@@ -99,7 +100,7 @@ function exitAnomaly({ node, timeNs, reason, crash }: NodeExit, noun: string): A
     type: 'node-exit',
     ...TRAITS.exit,
     atNs: timeNs,
-    message: `${noun} ${node} exited unexpectedly at ${(timeNs / 1e9).toFixed(3)} s: ${reason}`,
+    message: `${noun} ${node} exited unexpectedly at ${(timeNs / 1e9).toFixed(3)} s: ${reason}${nestedErrorSuffix(crash)}`,
     ops: [],
     ...(crash && { crash }),
     detail: { node, atMs: timeNs / 1e6 },

@@ -236,6 +236,7 @@ export const ANOMALY_IDENTITY = {
       errorClass: v.optional(string),
       message: v.optional(string),
       frame: v.optional(v.object({ function: v.optional(string), file: string, line: number })),
+      nestedError: v.optional(string),
       exitCode: v.optional(number),
       signal: v.optional(string),
       service: v.optional(string),

@@ -4,7 +4,7 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { type Crash, errorFields, statusFields } from '../../core/crash.ts';
+import { type Crash, errorFields, statusFields, withNestedError } from '../../core/crash.ts';
 import { FaultlineError } from '../../core/errors.ts';
 import { parseLogEvent } from '../../core/log-event.ts';
 import { framesOf } from '../../core/stack.ts';
@@ -102,7 +102,8 @@ export class NodeProcess implements Incarnation {
     const crashed = this.#crashedEvent;
     if (crashed === undefined) return serverCrash(exit, this.#lastLines);
     const message = String(crashed.error);
-    const fields = errorFields(crashed.errorClass as string | undefined, message, framesOf(crashed));
+    const own = errorFields(crashed.errorClass as string | undefined, message, framesOf(crashed));
+    const fields = withNestedError(own, crashed.nestedError as string | undefined);
     return { source: 'handler', ...fields, ...statusFields(exit), output: [message] };
   }
 

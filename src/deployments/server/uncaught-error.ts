@@ -1,7 +1,13 @@
 /** Finds the error that ended a program, in its log or in the value that it threw in the simulator. */
 
 import { type CodePosition, positionText, shortPath } from '../../core/code-position.ts';
-import { type ErrorFields, errorFields, type NamedPosition, thrownFields } from '../../core/crash.ts';
+import {
+  type ErrorFields,
+  errorFields,
+  type NamedPosition,
+  thrownFields,
+  withNestedError,
+} from '../../core/crash.ts';
 import { messageOf } from '../../core/errors.ts';
 import { formatFrame, framesOf, type StackFrame } from '../../core/stack.ts';
 import type { ProgramExit } from '../../runtimes/program-runtime.ts';
@@ -22,6 +28,10 @@ const NODE_FOOTER = /^Node\.js v\d/;
 const NODE_FOOTER_LINES = 3;
 const NODE_CARET = /^\s*\^+\s*$/;
 const NODE_EMISSION = /^Emitted 'error' event(?: on (.*) instance)? at:$/m;
+/** Node indents a nested error, and puts the name of its property before it, except in a list. */
+const NODE_NESTED = /^( +)(?:(?:\[\w+\]|[\w$]+): )?([\w$]+)(?: \[\w+\])?(: .*)$/;
+const NODE_FRAME = /^\s+(at|\.\.\.) /;
+const PYTHON_CHAIN = /^(The above exception was the direct cause|During handling of the above exception)/;
 const PYTHON_FRAME = /^ {2}File "(.+)", line (\d+)(?:, in (.+))?/;
 const PYTHON_RUNTIME = /^<frozen |\/lib(64)?\/python\d[\d.]*\/(?!(site|dist)-packages\/)/;
 const PANIC = /^(panic: |fatal error: |thread '.*' panicked at |Exception in thread )/;
@@ -37,6 +47,7 @@ const JAVA_FRAME = /^\s+at (?:\S*\/)?([^\s/(]+)\((.+:\d+)\)/;
 const CLASS_AND_MESSAGE = /^(?:Exception in thread ".*?" )?(fatal error|[\w.$]+)(?: \[\w+\])?(?:: (.*)|:?$)/;
 /** Before Rust 1.73, the message came before the position. Since then, it is on the next line. */
 const RUST_PANIC = /^thread '.*' (?:\(\d+\) )?panicked at (?:'(.*)', )?(.+):(\d+):\d+:?$/;
+const JAVA_CAUSE = 'Caused by: ';
 const JAVA_RUNTIME = /^(javax?|jdk|sun|com\.sun)\./;
 
 export function loggedError(lines: readonly string[]): UncaughtError | undefined {
@@ -85,7 +96,22 @@ function nodeError(lines: readonly string[]): UncaughtError | undefined {
   const frames = stacks.find((each) => each.length > 0) ?? [];
   const position = positionText(frames, formatFrame);
   const origin = missingListenerText(stack, position, formatFrame);
-  return { headline: headline.trim(), position, origin, fields: headlineFields(headline.trim(), frames) };
+  const fields = withNestedError(headlineFields(headline.trim(), frames), nodeNestedError(rest));
+  return { headline: headline.trim(), position, origin, fields };
+}
+
+/** The heading of the first stack among those that are indented most. */
+function nodeNestedError(lines: readonly string[]): string | undefined {
+  const headings = lines.flatMap((line, i) => {
+    const match = NODE_NESTED.exec(line);
+    // The message of an error may have several lines, and any other property has no stack.
+    const next = lines.slice(i + 1).find((each) => NODE_FRAME.test(each) || NODE_NESTED.test(each));
+    return match !== null && NODE_FRAME.test(next ?? '') && next!.startsWith(`${match[1]}    `)
+      ? [match]
+      : [];
+  });
+  const [innermost] = headings.sort((a, b) => b[1]!.length - a[1]!.length);
+  return innermost && innermost[2]! + innermost[3]!;
 }
 
 function headlineFields(headline: string, stack: readonly NamedPosition[]): ErrorFields {
@@ -105,7 +131,21 @@ function pythonError(lines: readonly string[]): UncaughtError | undefined {
     .reverse();
   const own = frames.filter(({ file }) => !PYTHON_RUNTIME.test(file));
   const [headline, shown] = [rest[0]!, own.length > 0 ? own : frames];
-  return { headline, position: positionText(shown, fullPosition), fields: headlineFields(headline, shown) };
+  const fields = withNestedError(
+    headlineFields(headline, shown),
+    pythonNestedError(lines.slice(0, start - 1)),
+  );
+  return { headline, position: positionText(shown, fullPosition), fields };
+}
+
+/** The first error of the chain that ends with these lines. The log may have earlier chains too. */
+function pythonNestedError(log: readonly string[]): string | undefined {
+  const lines = log.filter((line) => line.trim() !== '');
+  if (!PYTHON_CHAIN.test(lines.at(-1) ?? '')) return undefined;
+  const end = lines.findLastIndex((line) => PYTHON_FRAME.test(line)) + 1;
+  const start = lines.findLastIndex((line, i) => i < end && !line.startsWith(' '));
+  const headline = lines.slice(end, -1).find((line) => !line.startsWith(' '));
+  return pythonNestedError(lines.slice(0, Math.max(0, start))) ?? headline;
 }
 
 /** Rust has the position in the headline. */
@@ -117,7 +157,8 @@ function panicError(lines: readonly string[]): UncaughtError | undefined {
   const position =
     positionText(go, fullPosition) ?? (java.map(({ text }) => text).join(', called from ') || undefined);
   const fields = rustPanic(lines.slice(index)) ?? headlineFields(headline, [...go, ...java.slice(-1)]);
-  return { headline, isPanic: true, position, fields };
+  const cause = trace.findLast((line) => line.startsWith(JAVA_CAUSE))?.slice(JAVA_CAUSE.length);
+  return { headline, isPanic: true, position, fields: withNestedError(fields, cause) };
 }
 
 /** A panic of Rust ends with a note about backtraces, which is the same for all panics. */

@@ -1,5 +1,6 @@
 /** The last sentence of a conclusion: what the client saw. */
 
+import { nestedErrorSuffix } from '../../../core/crash.ts';
 import { type ConclusionInput, fieldsOf, type LastResponse, type Story } from '../facts.ts';
 import type { Diagnosis } from '../mechanisms/diagnosis.ts';
 import { endMsOf } from '../scope.ts';
@@ -18,7 +19,10 @@ export function outcomeSentence(
 ): string {
   const { response } = story;
   const { anomaly, nodes } = input;
-  const message = clipped(messageText(anomaly), MESSAGE_CHARS_MAX).replace(/\.$/, '');
+  // A nested error ends the message, where a long position would push it over the limit.
+  const nested = nestedErrorSuffix(anomaly.crash);
+  const own = clipped(messageText(anomaly).replace(nested, ''), MESSAGE_CHARS_MAX);
+  const message = (own + clipped(nested, MESSAGE_CHARS_MAX)).replace(/\.$/, '');
   const error = outageError(anomaly);
   if (error !== undefined && !anomaly.message.includes(error))
     return sentence(`${message}; the most common error was "${clipped(error, ERROR_CHARS_MAX)}"`, nodes);
