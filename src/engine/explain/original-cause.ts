@@ -1,7 +1,8 @@
 /** What the recording of the original run says about the cause, by itself and beside the shrunk run. */
 import type { Catalog } from '../../catalog.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
-import { diagnose, isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
+import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
@@ -10,6 +11,9 @@ import { type RecordedOriginal, recordWithActions } from '../shrink/recorded-ori
 import type { ShrinkSession } from '../shrink/session.ts';
 import { causeOfAnomaly } from './anomaly-cause.ts';
 import { withMask } from './observed-replay.ts';
+
+const WITHDRAWAL =
+  'The conclusion above is withdrawn: the shrunk run fails in the same way without the steps that it cites.';
 
 /** Undefined if the recording does not show the cause. */
 export async function recordedCause(
@@ -30,7 +34,16 @@ export async function recordedCause(
   };
 }
 
-/** The original run's cause, if the shrunk run does not show it. Null if there is no time to compare them. */
+/** Empty unless the conclusion about the shrunk run has dropped `early`, which the user has already read. */
+export function withdrawalOf(early: Explained['cause'] | undefined, final: Explained['cause']): string[] {
+  if (early?.diagnosis === undefined || final.originalConclusion !== undefined) return [];
+  return isOtherCause(early.diagnosis, final.diagnosis) ? [WITHDRAWAL] : [];
+}
+
+/**
+ * The original run's cause, if the shrunk run neither shows nor refutes it. Null if there is no time to
+ * compare them.
+ */
 export async function lostCause(
   smallest: Reproduction,
   { original, pool, budget, tracker }: ShrinkSession,
@@ -42,9 +55,8 @@ export async function lostCause(
   if (record === null) return null;
   const { anomaly } = record;
   const unshrunk = { ...original.record, nodes: nodesOfScenario(original.prefix.scenario) };
-  const shrunk =
-    anomaly && diagnose({ ...record, anomaly, unshrunk, nodes: nodesOfScenario(smallest.scenario) });
-  return isOtherCause(original.diagnosis, shrunk) ? maskedSentences(original, catalog) : undefined;
+  const shrunk = anomaly && { ...record, anomaly, unshrunk, nodes: nodesOfScenario(smallest.scenario) };
+  return lostDiagnosis(unshrunk, shrunk) && maskedSentences(original, catalog);
 }
 
 async function maskedSentences(
