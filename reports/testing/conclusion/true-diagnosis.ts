@@ -172,12 +172,12 @@ const CHECKS = {
     own.peer === peer && traffic(own, actions).read(0, Infinity).length > 0 === isAnswered,
   overlap: ({ operation, other }, _, { history }) =>
     operation.index < history.pairOf(other.index) && other.index < history.pairOf(operation.index),
-  log: ({ text }, own) => own.text === text,
+  unused: ({ peer }, own, { actions }) => own.kind === 'close' && traffic(own, actions).peer === peer,
   omission: (event, _, run) => isOmitted(event, run),
 };
 
 /** Throws at the first event that is false or out of order, and if a fault of a minimal run is left out. */
-export function expectTrueDiagnosis({ events, main, otherFaults }, record): void {
+export function expectTrueDiagnosis({ events, main, otherFaults, logLine }, record): void {
   const actions = withoutNativeReads(record.actions).map((action, at) => ({ ...action, at }));
   events.forEach((event, i) => {
     const own = actions[event.action];
@@ -194,6 +194,9 @@ export function expectTrueDiagnosis({ events, main, otherFaults }, record): void
   const ids = [...new Set(numbered.map(({ action }) => actions[action].connection))];
   if (numbered.some(({ action, connection }) => ids[connection - 1] !== actions[action].connection))
     throw new Error('The number of a connection is false');
+  const isLogged = ({ kind, node, text, timeNs }) =>
+    kind === 'log' && node === logLine.node && text === logLine.text && timeNs === logLine.timeNs;
+  if (logLine && !actions.some(isLogged)) throw new Error('The log line is false');
   if (!events.some(({ action }) => action === main.action)) throw new Error('The main event is omitted');
   const named = [
     ...events.flatMap(({ faults = [] }) => faults),

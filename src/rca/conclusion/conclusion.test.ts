@@ -614,19 +614,76 @@ it('quotes the error that a node keeps logging during an outage', () => {
     ...errors('n2', 600, 9, 'connection reset'),
     ...errors('n3', 5100, 9, 'no quorum'),
     ...errors('n2', 5200, 5, 'the pool is empty'),
+    line('n2', 5900, 'compacting'),
   ];
   const input = staleRead([kill(500)], { logs });
   const anomaly = { type: 'unavailable', message: 'no response', ops: input.anomaly.ops };
   expect(conclusionText({ ...input, anomaly })).toContain('n2 logged "request 0 failed: the pool is empty"');
-  expect(conclusionText(input)).not.toContain('logged');
 });
 
-it('quotes a harmless log line only for a lone operation of a minimal run', () => {
-  const input = staleRead([kill(500)], { logs: [line('n2', 800, 'breaker open')], isMinimal: true });
-  const anomaly = { type: 'shed', message: 'a read was shed', ops: input.anomaly.ops.slice(1) };
-  expect(conclusionText({ ...input, anomaly })).toContain('n2 logged "breaker open"');
-  expect(conclusionText({ ...input, anomaly, isMinimal: false })).not.toContain('logged');
-  expect(conclusionText(input)).not.toContain('logged');
+describe('the quoted log line', () => {
+  const quoted = (logs, more) =>
+    /(n\d) logged "(.*?)"/
+      .exec(conclusionText(staleRead([kill(500)], { logs, ...more })))
+      ?.slice(1)
+      .join(' ');
+
+  it('is chosen by its novelty, and not by its words', () => {
+    for (const [routine, novel] of [
+      ['fatal error', 'breaker open'],
+      ['breaker open', 'fatal error'],
+    ])
+      expect(quoted([line('n1', 100, routine), line('n2', 700, novel), line('n2', 900, routine)])).toBe(
+        `n2 ${novel}`,
+      );
+  });
+
+  it('is of a node that took part, precedes the failure, and is no stack frame', () => {
+    expect(quoted([line('n3', 700, 'compacting'), line('n2', 6100, 'stopping')])).toBeUndefined();
+    expect(quoted([line('n2', 700, 'gave up'), line('n2', 700, '    at retry (a.js:1:1)')])).toBe(
+      'n2 gave up',
+    );
+  });
+
+  it('is the last change of state, or the first report after a restart, rather than a repeated symptom', () => {
+    const symptoms = [1, 2, 3, 4].map((i) => line('n2', 1000 + i, `attempt ${i} was refused`));
+    const logs = [line('n2', 800, 'dropping the tail'), line('n2', 900, 'giving up'), ...symptoms];
+    expect(quoted(logs)).toBe('n2 giving up');
+    expect(quoted(logs, { outages: [{ node: 'n2', fromMs: 500, untilMs: 700 }] })).toBe(
+      'n2 dropping the tail',
+    );
+    expect(quoted(symptoms)).toBe('n2 attempt 1 was refused');
+  });
+
+  it('is of no kind that the original run has before its fault, or for each successful operation', () => {
+    const history = historyOf(
+      [0, 1, 2].map((i) => ({
+        process: 0,
+        f: 'read',
+        value: null,
+        output: 1,
+        fromMs: 1000 * i + 600,
+        toMs: 1000 * i + 620,
+      })),
+    );
+    const original = (times) => ({
+      history,
+      faults: [kill(500)],
+      actions: times.map((atMs) => ({ kind: 'log', ...line('n2', atMs, 'served a request') })),
+    });
+    const quotedWith = (times) =>
+      quoted([line('n2', 5995, 'served a request')], { unshrunk: original(times) });
+    expect(quotedWith([100])).toBeUndefined();
+    expect(quotedWith([610, 1610, 2610])).toBeUndefined();
+    expect(quotedWith([610])).toBe('n2 served a request');
+  });
+});
+
+it("quotes a crash's nested error after a message of any length", () => {
+  const crash = { source: 'exception', nestedError: 'TypeError: no lease', output: [] };
+  const message = `node n2 exited: ${'at a frame, '.repeat(40)}; caused by TypeError: no lease`;
+  const anomaly = { type: 'node-exit', message, ops: [], atNs: 6e9, crash };
+  expect(conclusionOf(staleRead([], { anomaly })).at(-1)).toMatch(/…; caused by TypeError: no lease\.$/);
 });
 
 it('names a fault that interrupted the only operation of the witness', () => {

@@ -24,7 +24,7 @@ export function endMsOf(history: History, op: number): number {
   return history.timeNsAt(Math.max(op, history.pairOf(op))) / 1e6;
 }
 
-export function scopeOf({ history, anomaly }: ConclusionInput): Scope {
+export function scopeOf({ history, anomaly }: Pick<ConclusionInput, 'history' | 'anomaly'>): Scope {
   const ops = [...new Set(Array.isArray(anomaly.ops) ? anomaly.ops : [])]
     .filter((op) => Number.isInteger(op) && op >= 0 && op < history.length)
     .filter((op) => history.isClient(op) && history.typeAt(op) === 'invoke')

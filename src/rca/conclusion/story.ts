@@ -1,11 +1,12 @@
 /** Selects the few facts that tell how a run came to fail. */
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
-import type { ConclusionInput, Story } from './facts.ts';
+import type { ConclusionInput, Fact, LastResponse, LogFact, Story } from './facts.ts';
 import { faultFacts } from './fault-facts.ts';
 import { Leadership } from './leadership.ts';
+import { novelLogLine } from './novel-log-line.ts';
 import { decisiveUpdate, lastResponse, overlapIn, withMessages } from './operation-facts.ts';
-import { scopeOf } from './scope.ts';
-import { earlierViolation, outageLogLine, rareLogLine } from './symptoms.ts';
+import { type Scope, scopeOf } from './scope.ts';
+import { earlierViolation, isOutage, outageError } from './symptoms.ts';
 
 /** More facts do not fit into two sentences. */
 const FACTS_MAX = 4;
@@ -33,17 +34,39 @@ export function storyOf(input: ConclusionInput): Story {
     traced?.missed ||
     traced?.isRetried ||
     traced?.retry;
-  const logLine =
-    outageLogLine(input, scope) ??
-    (first?.kind === 'faults' ? undefined : rareLogLine(input, sinceMs, scope));
+  // A violation says more than any line, and the program has often logged it too.
+  const logged = violation === undefined ? logFacts(input, scope, first, response) : [];
   const byImportance = [
     ...faults,
     violation,
     hasRival ? election : undefined,
     overlap ?? (isUpdateRelevant ? traced : undefined),
     followsFault && !hasRival ? election : undefined,
-    violation === undefined ? logLine : undefined,
   ];
-  const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX);
-  return { facts, candidates, response };
+  const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX - logged.length);
+  return { facts: [...facts, ...logged], candidates, response };
+}
+
+/** At most one line. `first` is what the story says about faults. */
+function logFacts(
+  input: ConclusionInput,
+  scope: Scope,
+  first: Fact | undefined,
+  response: LastResponse | undefined,
+): LogFact[] {
+  const fault = first?.kind === 'fault' ? first : undefined;
+  const wantsSymptom = isOutage(input.anomaly);
+  // An outage is proved only after the last heal, but any of the faults may have started it.
+  const sinceMs = Math.min(
+    fault?.atMs ?? scope.fromMs,
+    (wantsSymptom ? input.faults[0]?.atMs : undefined) ?? Infinity,
+  );
+  // Beside the error that clients got, a line of a node that they did not use would only mislead.
+  const victims = outageError(input.anomaly) === undefined ? (fault?.victims ?? []) : [];
+  const witnesses = scope.nodes.length > 0 ? scope.nodes : input.nodes;
+  const nodes = [response?.node ?? [], witnesses, victims]
+    .flat()
+    .filter((node) => input.nodes.includes(node));
+  const line = novelLogLine(input, { sinceMs, nodes, wantsSymptom });
+  return line === undefined ? [] : [{ kind: 'log', atMs: line.timeNs / 1e6, line }];
 }

@@ -72,11 +72,14 @@ export class Dialogue {
     ].sort((a, b) => a.end - b.end);
     const end = Math.max(decoded.at(-1)?.end ?? 0, oneWay.at(-1)?.end ?? 0);
     const upgrade = this.#calls.at(-1)?.httpResponse?.headers.get('upgrade');
-    const rest = this.framers[sender].framesFrom(end, upgrade?.toLowerCase() === 'websocket');
+    const isOpaque = this.#decoder.isOpaque(sender);
+    const rest = this.framers[sender]
+      .framesFrom(end, upgrade?.toLowerCase() === 'websocket')
+      .map((frame) => ({ ...frame, isOpaque }));
     const withoutContent = (frame: Frame): Frame => ({
       ...frame,
       body: `(${byteCount(frame.end - frame.start)}, not decoded)`,
-      isUndecoded: this.#decoder.isOpaque(sender),
+      isUndecoded: isOpaque,
     });
     return [...decoded, ...(this.#isMasked ? rest.map(withoutContent) : rest)];
   }
@@ -92,7 +95,7 @@ export class Dialogue {
     if (LOGINS.has(command)) text += ` as ${payloadText(Buffer.from(user ?? ''))}`;
     // In a stream such as replication, no reply is due or none can be recognized.
     if (call.outcome === undefined && this.#decoder.isOpaque('server'))
-      return [{ ...request, role: 'data', title: '', body: text }];
+      return [{ ...request, role: 'data', title: '', body: text, isOpaque: true }];
     const [verb = '', ...rest] = text.split(' ');
     const [title, body] = [this.#withSession(verb), rest.join(' ')];
     const parameters = parametersLength !== undefined && {
@@ -165,7 +168,15 @@ export class Dialogue {
     if (name === 'push') return { role: 'data', start, end, title: '', body: limited(words) };
     const title = sender === 'client' ? this.#withSession(name) : name;
     const body = name === 'CopyData' ? `(${byteCount(end - start - POSTGRES_HEADER_BYTES)})` : words;
-    return { role: 'data', start, end, title, body, isFarewell: FAREWELLS.has(name) };
+    return {
+      role: 'data',
+      start,
+      end,
+      title,
+      body,
+      isFarewell: FAREWELLS.has(name),
+      isOpaque: name === 'CopyData',
+    };
   }
 
   /** The server's log lines have the same id. */

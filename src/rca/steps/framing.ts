@@ -24,6 +24,8 @@ export interface Frame {
   readonly isHandshake?: boolean;
   /** The message announces that the client closes the connection. */
   readonly isFarewell?: boolean;
+  /** No decoder understands the protocol of the bytes, so they may carry any request or data. */
+  readonly isOpaque?: boolean;
   /** The bytes are of a real run and could not be decoded, so the body has only their size. */
   readonly isUndecoded?: boolean;
   /** A request and its response have the same call. */

@@ -140,7 +140,14 @@ function messagesOn({ first, opener, acceptor, dialogue }: Connection): Message[
   };
   if (first.kind === 'datagram')
     return [
-      { ...single, role: 'data', title: 'UDP', body: payloadText(first.data), received: acceptor.reads[0] },
+      {
+        ...single,
+        role: 'data',
+        title: 'UDP',
+        body: payloadText(first.data),
+        received: acceptor.reads[0],
+        isOpaque: true,
+      },
     ];
   if (opener.writes.length + acceptor.writes.length === 0) {
     const title = first.port > 0 ? `connect to port ${first.port}` : 'connect to a Unix socket';

@@ -2,6 +2,7 @@
  * The cause of a failure as data: the stage at which it began, and the recorded events that show this.
  * `wording/diagnosis.ts` makes sentences of it, and needs nothing else.
  */
+import type { LogLine } from '../../../core/log-line.ts';
 
 /** The stages of a write in the order in which it passes them, and the ways in which each can go wrong. */
 export interface Defects {
@@ -138,20 +139,28 @@ export type EventDetail =
       readonly countBefore: number;
       readonly countAfter: number;
     }
+  /** The node connected to the peer again, and closed `count` such connections before any read or write. */
+  | { readonly kind: 'unused'; readonly peer: string; readonly count: number }
   /** The node received the event's operation while it was still handling this one. */
   | { readonly kind: 'overlap'; readonly other: OperationLabel }
-  | { readonly kind: 'log'; readonly text: string }
   | Omission;
 
-/** Something that the node did not do between the event and the moment `until`. */
-export type Omission = { readonly kind: 'omission'; readonly until: number } & (
+/** Something that the node did not do in a period. `claims.ts` tests this against the whole recording. */
+export type Omission = {
+  readonly kind: 'omission';
+  /** The moment at which the period starts. Default: that of the event. */
+  readonly since?: number | undefined;
+  readonly until: number;
+  /** Set if the node did it after the period, so that "never" would be false: the time of `until`. */
+  readonly untilMs?: number;
+} & (
   | { readonly what: 'store' | 'write' }
   /** The transaction was not ended. `count` is the number of the node's connections in that state. */
   | { readonly what: 'end'; readonly count: number }
   | { readonly what: 'read'; readonly file: string }
   | { readonly what: 'ask' | 'relay' | 'notice' | 'use' | 'reconnect'; readonly peer: string }
   /** The node made this call for an operation that went well, or before it stalled. */
-  | (Quote & { readonly what: 'call'; readonly basis: 'others' | 'before' })
+  | (Quote & { readonly what: 'call'; readonly basis: 'others' | 'before'; readonly shape: string })
 );
 
 export type CauseEvent = EventDetail & {
@@ -195,6 +204,8 @@ export interface Diagnosis {
   readonly executions?: { readonly count: number; readonly uncitedCount: number };
   /** The number of other operations with a repeated write. Only the suspects of the anomaly are examined. */
   readonly otherRepeatCount?: number;
+  /** A line of a kind that a node of the failure began to log after the fault. */
+  readonly logLine?: LogLine;
   /** The faults of a shrunk run that no event shows. */
   readonly otherFaults?: { readonly labels: readonly FaultLabel[]; readonly areNeeded: boolean };
 }

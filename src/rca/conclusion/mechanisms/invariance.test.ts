@@ -62,7 +62,9 @@ function diagnosed(name, { db = 'db', sql = (text) => text, rename = (node) => n
 
 /** Leaves out the quotes and names, and the indices that depend on a protocol's handshake. */
 function essence({ stage, defect, operation, events }) {
-  const facts = events.map(({ node, peer, text, resource, reply, action, at, asOf, until, ...rest }) => rest);
+  const facts = events.map(
+    ({ node, peer, text, resource, reply, action, at, asOf, since, until, shape, ...rest }) => rest,
+  );
   return { cause: `${stage} ${defect}`, operation, facts };
 }
 

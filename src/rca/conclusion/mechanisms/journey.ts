@@ -143,6 +143,8 @@ export function omittedWrite(journey: Journey, node: string, at: number): CauseE
     kind: 'omission',
     what: 'call',
     basis: 'others',
+    shape: omitted.shape,
+    since: journey.request.received,
     until: observer.responded,
   });
 }
@@ -156,7 +158,7 @@ export function basisOf(run: Recording, write: Call, isRelevant: (call: Call) =>
 }
 
 /** The first result that is defined. */
-export function firstOf<T, R>(items: readonly T[], find: (item: T) => R | undefined): R | undefined {
+export function firstOf<T, R>(items: Iterable<T>, find: (item: T) => R | undefined): R | undefined {
   for (const item of items) {
     const result = find(item);
     if (result !== undefined) return result;

@@ -1,5 +1,4 @@
 /** What went wrong between a node and one of its peers, and how far the node got in recovering from it. */
-import { logEventName } from '../../../core/log-event-name.ts';
 import { type Call, isUnsuccessful, NEVER } from './calls.ts';
 import type { Connection } from './connections.ts';
 import type { CauseEvent } from './diagnosis.ts';
@@ -128,6 +127,10 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
   const waiting = firstOf(open, pendingCall);
   const rejected = calls.findLast((call) => call.isRejected && call.sent >= (step ?? calls.at(-1)!).sent);
   const renewed = open.findLast((each) => !each.isAnswered || each.opened > (broken.at(-1)?.opened ?? NEVER));
+  const later = connections.filter(({ opened }) => opened > (broken.at(-1)?.ended ?? NEVER));
+  const unused = later.every(isUnused)
+    ? later.filter((each) => each.ending === 'abandoned' && each.ended < until)
+    : [];
   const lastUse = first?.calls.at(-1)?.sent ?? -1;
   const countBefore = connections.filter(
     ({ opened, ended, isAnswered }) => isAnswered && opened < lastUse && ended > lastUse,
@@ -140,6 +143,8 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
     first && breakEvent(run, first, busyCount),
     attempts.length > 0 && breakEvent(run, attempts.at(-1)!, attempts.length),
     rejected && callEvent(run, rejected, { count: rejectedCount }),
+    unused.length > 0 &&
+      eventAt(run, node, unused.at(-1)!.ended, { kind: 'unused', peer, count: unused.length }),
     renewed &&
       eventAt(run, node, renewed.opened, {
         kind: 'reconnect',
@@ -157,8 +162,15 @@ export function disturbance(link: Link, step: Call | undefined): CauseEvent[] {
   return [
     ...events,
     ...(hasGivenUp ? [eventAt(run, node, ended, { kind: 'omission', what: 'reconnect', peer, until })] : []),
-    ...newLogLine(link, Math.min(...events.map(({ at }) => at))),
   ];
+}
+
+/** The decoder has seen nothing on the connection but its set-up and its end. */
+function isUnused({ calls }: Connection): boolean {
+  return calls.every(
+    (call) =>
+      call.isFarewell || (call.protocol === 'sql' && call.kind === 'other' && call.command === undefined),
+  );
 }
 
 /** A peer that loses power sends no reset, so a node that only listens does not learn of it. */
@@ -170,18 +182,4 @@ function unnoticedCrash({ run, node, peer, until, connections }: Link): CauseEve
     crashEvent(run, crash)!,
     eventAt(run, node, crash.at, { kind: 'omission', what: 'notice', peer, until }),
   ];
-}
-
-/** The last kind of line that the node began to log after the disturbance. Stack frames do not count. */
-export function newLogLine({ run, node, until }: Link, from: number): CauseEvent[] {
-  const seen = new Set<string>();
-  let last: CauseEvent | undefined;
-  run.actions.forEach((action, at) => {
-    if (action.kind !== 'log' || action.node !== node || at > until || /^\s|^\W*$/.test(action.text)) return;
-    const name = logEventName(action.text);
-    if (!seen.has(name) && run.msAt(at) >= run.msAt(from))
-      last = eventAt(run, node, at, { kind: 'log', text: action.text });
-    seen.add(name);
-  });
-  return last === undefined ? [] : [last];
 }

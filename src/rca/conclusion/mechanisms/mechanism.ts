@@ -3,14 +3,18 @@
  *
  * For a wrong result, it follows each write that the anomaly is about through the stages of `Defects`, and
  * reports the first stage that is missing, repeated or out of order. For a stall or an exit, it looks at what
- * the node last waited for. An operation that went well shows which steps were due.
+ * the node last waited for. An operation that went well shows which steps were due. A stage only proposes a
+ * diagnosis; the first whose claims the recording confirms is the result.
  */
 import type { ProgramAction } from '../../../core/program-action.ts';
 import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { Evidence, StepReference } from '../../steps/key-steps.ts';
 import { fieldsOf } from '../facts.ts';
+import { novelLogLine } from '../novel-log-line.ts';
+import { scopeOf } from '../scope.ts';
 import { accountOf } from './account.ts';
+import { verified } from './claims.ts';
 import { dataTrail } from './data-trail.ts';
 import type { CauseEvent, Diagnosis } from './diagnosis.ts';
 import { datedLabel } from './fault-labels.ts';
@@ -61,6 +65,8 @@ const STAGE_CHECKS: readonly ((journey: Journey) => Diagnosis | undefined)[] = [
   truncated,
 ];
 
+const NANOSECOND_MS = 1e-6;
+
 /** Decoding a run takes longer than its diagnosis, and a report needs it several times. */
 const recordings = new WeakMap<readonly ProgramAction[], Recording>();
 
@@ -79,10 +85,10 @@ export function diagnose(input: MechanismInput): Diagnosis | undefined {
   if (!hasRecordedCalls(input)) return undefined;
   const run = recordingOf({ ...input, actions: input.actions! });
   const defect = firstDefect(run, input);
-  const detailed = defect && withTransactions(run, defect);
-  const found = detailed && isSupported(run, detailed, []) ? detailed : defect;
+  if (defect === undefined) return undefined;
+  const found = withLogLine(accepted(run, withTransactions(run, defect), []) ?? defect, run, input);
   const isSingle = input.isShrunk && run.faults.length === 1 && run.faults[0]!.effectCount > 0;
-  if (found === undefined || !(input.isMinimal || isSingle)) return found;
+  if (!(input.isMinimal || isSingle)) return found;
   const shown = found.events.flatMap(({ faults = [] }) => faults);
   const labels = [...run.faults.keys()]
     .filter((index) => !shown.includes(index))
@@ -90,6 +96,26 @@ export function diagnose(input: MechanismInput): Diagnosis | undefined {
   return labels.length === 0
     ? found
     : { ...found, otherFaults: { labels, areNeeded: input.isMinimal === true } };
+}
+
+/** `subjects` are the requests from whose calls the diagnosis was made. */
+function accepted(run: Recording, found: Diagnosis, subjects: readonly Request[]): Diagnosis | undefined {
+  return isSupported(run, found, subjects) ? verified(run, found) : undefined;
+}
+
+function withLogLine(found: Diagnosis, run: Recording, input: MechanismInput): Diagnosis {
+  const { main, events } = found;
+  const scope = scopeOf(input);
+  const shown = events.flatMap(({ faults = [] }) => faults).map((index) => run.faults[index]!);
+  const faultsMs = (shown.length > 0 ? shown : run.faults)
+    .map(({ atMs }) => atMs)
+    .filter((ms) => ms < scope.untilMs);
+  // Without a fault, the first event takes its place. A node logs its reaction to that at the same instant.
+  const sinceMs = faultsMs.length > 0 ? Math.min(...faultsMs) : events[0]!.atMs - NANOSECOND_MS;
+  const peers = events.flatMap((event) => ('peer' in event ? event.peer : []));
+  const nodes = [main.node, ...events.map(({ node }) => node), ...scope.nodes, ...peers];
+  const logLine = novelLogLine(input, { sinceMs, nodes });
+  return logLine === undefined ? found : { ...found, logLine };
 }
 
 /** The diagnosis of a stall rests on the calls up to the end of the run. */
@@ -113,7 +139,7 @@ function defectSeenBy(
 ): Diagnosis | undefined {
   const { symptom } = anomalyTraits(anomaly);
   const supported = (found: Diagnosis | undefined, ...subjects: Request[]): Diagnosis | undefined =>
-    found && isSupported(run, found, subjects) ? found : undefined;
+    found && accepted(run, found, subjects);
   if (symptom === 'exit') {
     const { node } = fieldsOf(anomaly.detail);
     const exits = run.crashes.filter((each) => each.how === 'exit' && each.node === (node ?? each.node));
@@ -138,7 +164,7 @@ function defectSeenBy(
   if (isStall(anomaly))
     return firstOf(
       witness.filter(({ outcome }) => outcome !== 'ok'),
-      (each) => supported(resumed(run, each, usualFor(each)), each),
+      (each) => firstOf(resumed(run, each, usualFor(each)), (found) => supported(found, each)),
     );
   const journeys = suspects.map((suspect) => journeyOf(suspect, usualFor(suspect.request)));
   const checkedStage = (check: (typeof STAGE_CHECKS)[number], journey: Journey): Diagnosis | undefined => {
@@ -149,7 +175,11 @@ function defectSeenBy(
   const found =
     (observer && supported(returned(run, observer, usualFor(observer)), observer)) ??
     firstOf(STAGE_CHECKS, (check) => firstOf(journeys, (each) => checkedStage(check, each))) ??
-    (journeys[0] && unattributedRace(journeys[0])) ??
+    firstOf(journeys.slice(0, 1), (each) => {
+      // This diagnosis is made for calls whose operations a real run cannot tell.
+      const race = unattributedRace(each);
+      return race && verified(run, race);
+    }) ??
     firstOf(journeys, (each) => checkedStage(delivered, each)) ??
     supported(accountOf(journeys));
   return (
@@ -165,20 +195,27 @@ export function isOtherCause({ stage }: { stage: string }, shrunk: { stage: stri
 /** The steps that the diagnosis cites, and the others that touch the anomaly's data. */
 export function evidenceOf(input: MechanismInput): Evidence {
   if (!hasRecordedCalls(input)) return { cited: [], related: [] };
-  const { events = [], main, name } = diagnose(input) ?? {};
+  const { events = [], main, name, logLine } = diagnose(input) ?? {};
   const reference = (event: CauseEvent): StepReference => ({
     at: event.action,
     resource: event.kind === 'call' ? event.resource : '',
   });
   const cited = events
-    .filter(({ kind }) => ['call', 'reply', 'file', 'expiry', 'log'].includes(kind))
+    .filter(({ kind }) => ['call', 'reply', 'file', 'expiry'].includes(kind))
     .map(reference);
   const run = recordingOf({ ...input, actions: input.actions! });
   const isOutage = anomalyTraits(input.anomaly).symptom === 'outage';
   // Data that was lost on its way to a worker has no steps besides the cited ones.
   const isComplete = name === 'lost-delivery' && cited.length > 1;
+  const logged = run.actions.findIndex(
+    (each) =>
+      each.kind === 'log' &&
+      each.node === logLine?.node &&
+      each.timeNs === logLine.timeNs &&
+      each.text === logLine.text,
+  );
   return {
-    cited,
+    cited: logged < 0 ? cited : [...cited, { at: logged, resource: '' }],
     main: main && reference(main),
     related: isOutage || isComplete ? [] : dataTrail(run, input.anomaly, cited),
   };

@@ -111,6 +111,12 @@ export class Recording {
     return this.requestOf(call)?.node !== call.node;
   }
 
+  /** The nodes with which this one has exchanged messages that no decoder understands. */
+  opaquePeersOf(node: string): Set<string> {
+    const own = this.calls.filter((call) => call.isOpaque && (call.node === node || call.peer === node));
+    return new Set(own.map((call) => (call.node === node ? call.peer : call.node)));
+  }
+
   /** The node's first crash between two moments. */
   crashOf(node: string, from: number, until: number): Crash | undefined {
     return this.crashes.find((crash) => crash.node === node && crash.at > from && crash.at < until);

@@ -181,3 +181,35 @@ it('names the call at which a worker has hung since it read the job', () => {
     main: { text: 'GET /rates' },
   });
 });
+
+it('says that a pool closed its new connections unused, and sees no worker in it', () => {
+  const run = new ScriptedRun();
+  run.outsideWitness(() => run.request('add', 7).loseRequest('db', INSERT, 12).end('fail'));
+  run.task('api').connectInVain('db');
+  run.request('add', 1).connectInVain('db').end('fail');
+  expect(run.explain('unavailable')).toMatchSnapshot();
+});
+
+it('does not relate two undecoded messages by a word that they share', () => {
+  const run = new ScriptedRun();
+  const worker = run.task('worker').call('store', 'HELLO orders', 'ok').loseRequest('store', 'PING');
+  worker.call('store', 'NEXT', 'none');
+  run.request('submit', 7).call('store', 'PUT orders 7', 'ok').end();
+  run.request('effects').call('db', 'SELECT id FROM done', 'SELECT 0').end('ok', []);
+  expect(run.diagnose('lost-effect', { id: 7 }).stage).toBe('unknown');
+});
+
+it('names the broken connection of a receiver to which a broker passed the messages of other requests', () => {
+  const run = new ScriptedRun();
+  const subscription = run.task('worker').send('store', 'SUB');
+  subscription.deliver();
+  run.outsideWitness(() => {
+    const submit = run.request('submit', 6).call('store', 'PUB 6', 'ok').end();
+    subscription.answer('MSG 6')();
+    run.actions.at(-2).operation = submit.operation;
+  });
+  subscription.reset();
+  run.request('submit', 7).call('store', 'PUB 7', 'ok').end();
+  run.request('effects').call('db', 'SELECT id FROM done', '6').end('ok', [6]);
+  expect(run.explain('lost-effect', { id: 7 })).toMatchSnapshot();
+});

@@ -27,14 +27,24 @@ export interface Statement extends Pick<Access, 'kind' | 'change'>, SqlDetails, 
   /** The reply counts no rows, keys or elements. */
   readonly isZero?: boolean;
   readonly isFarewell?: boolean | undefined;
+  /** See `Frame`. A notification or a farewell is no call either, but its meaning is known. */
+  readonly isOpaque?: boolean | undefined;
 }
 
-export function statementOf({ call, session, title, body, isFarewell, response }: Message): Statement {
+export function statementOf({
+  call,
+  session,
+  title,
+  body,
+  isFarewell,
+  isOpaque,
+  response,
+}: Message): Statement {
   const text = `${title} ${body}`.replaceAll(' ⏎', '').trim();
   if (call?.protocol === 'http') return { ...httpStatement(call, text), returned: response?.body ?? '' };
   if (call?.protocol === 'redis') return redisStatement(call, text);
   if (call !== undefined) return sqlStatement(call, text.replace(`[${session}] `, ''));
-  return { protocol: 'other', kind: 'other', text, resource: '', data: body, isFarewell };
+  return { protocol: 'other', kind: 'other', text, resource: '', data: body, isFarewell, isOpaque };
 }
 
 function httpStatement({ command, facts, httpResponse }: DecodedCall, text: string): Statement {

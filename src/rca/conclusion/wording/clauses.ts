@@ -7,16 +7,10 @@ import { recipientOf } from '../../../core/history/recipient.ts';
 import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
-import {
-  type ConclusionInput,
-  type Election,
-  type Fact,
-  type FaultSummary,
-  fieldsOf,
-  type OperationFact,
-} from '../facts.ts';
+import type { ConclusionInput, Election, Fact, FaultSummary, OperationFact } from '../facts.ts';
 import { endMsOf, startMsOf } from '../scope.ts';
 import { faultCounts, faultText } from './faults.ts';
+import { logClause } from './log-line.ts';
 import { clipped, duration, moment, operationText } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
@@ -32,7 +26,7 @@ const CRASHES: readonly FaultKind[] = [
   'pod-delete',
   'pod-evict',
 ];
-const LOG_CHARS_MAX = 80;
+const JSON_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;
 
@@ -58,7 +52,7 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
         clipped(messageText(fact.violation), VIOLATION_CHARS_MAX)
       );
     case 'log':
-      return `${fact.line.node} logged "${clipped(logText(fact.line.text), LOG_CHARS_MAX)}" ${when}`;
+      return `${logClause(fact.line)} ${when}`;
   }
 }
 
@@ -75,7 +69,7 @@ export function messageText(anomaly: Anomaly): string {
 
 /** A message or a command is known by its kind. */
 function abridged(json: string): string {
-  return /"kind":("[^"]*")/.exec(json)?.[1] ?? (json.length > LOG_CHARS_MAX ? '{…}' : json);
+  return /"kind":("[^"]*")/.exec(json)?.[1] ?? (json.length > JSON_CHARS_MAX ? '{…}' : json);
 }
 
 /** "Later" suggests that a fault undid an operation, which only a crash of its node can have done. */
@@ -150,19 +144,4 @@ function completionText(
 function servedText(history: History, op: number): string {
   const node = recipientOf(history, op);
   return `${operationText(history, op)}${node === undefined ? '' : ` at ${node}`}`;
-}
-
-/** A structured line becomes its name and its scalar fields: `truncated: from 7, to 5`. */
-function logText(text: string): string {
-  const [, event, json] = /^(?:(\S+) )?(\{.*\})$/.exec(text) ?? [];
-  if (json === undefined) return text.replace(/^.{0,30}?\d\d:\d\d:\d\d[.,\d]*(Z| UTC)?\]?\s+/, '');
-  try {
-    const { t, ts, time, level, caller, cause, name, msg, ...fields } = fieldsOf(JSON.parse(json));
-    const scalars = Object.entries(fields).filter(([, value]) => typeof value !== 'object');
-    return [event ?? msg ?? name, scalars.map((field) => field.join(' ')).join(', ')]
-      .filter(Boolean)
-      .join(': ');
-  } catch {
-    return text;
-  }
 }

@@ -10,7 +10,8 @@ import type {
   Quote,
   Stage,
 } from '../mechanisms/diagnosis.ts';
-import { clipped, counted, duration, listed, moment } from './phrases.ts';
+import { logClause } from './log-line.ts';
+import { counted, duration, listed, moment } from './phrases.ts';
 
 type EventOf<Kind> = Extract<CauseEvent, { kind: Kind }>;
 
@@ -94,7 +95,6 @@ const FILE_VERBS: Readonly<Record<string, string>> = {
 };
 const FAULTS_NAMED_MAX = 3;
 const CONTENT_CHARS_MAX = 48;
-const LOG_CHARS_MAX = 100;
 /** A shorter gap between two events is an ordinary latency. */
 const NOTABLE_GAP_MS = 200;
 
@@ -105,7 +105,15 @@ function headline({ stage, defect, name, executions }: Diagnosis): string {
 
 export function diagnosisSentences(diagnosis: Diagnosis): string[] {
   const [first, rest] = narration(diagnosis);
-  const second = [rest, uncitedText(diagnosis), otherRepeatsText(diagnosis), otherFaultsText(diagnosis)]
+  const { logLine } = diagnosis;
+  const logged = logLine && `at ${moment(logLine.timeNs / 1e6)}, ${logClause(logLine)}`;
+  const second = [
+    rest,
+    uncitedText(diagnosis),
+    otherRepeatsText(diagnosis),
+    logged,
+    otherFaultsText(diagnosis),
+  ]
     .filter(Boolean)
     .join('; ');
   return [
@@ -240,10 +248,14 @@ function clause(event: CauseEvent, earlier: readonly CauseEvent[], all: readonly
         return `opened a connection to ${event.peer} on which it never received anything`;
       if (event.countAfter >= event.countBefore) return `connected to ${event.peer} again`;
       return `got back only ${event.countAfter} of its ${event.countBefore} connections to ${event.peer}`;
-    case 'log':
-      return `logged "${clipped(event.text, LOG_CHARS_MAX)}"`;
+    case 'unused':
+      return event.count === 1
+        ? `connected to ${event.peer} again, but closed that connection unused`
+        : `connected to ${event.peer} again ${event.count} times, but closed those connections unused`;
     case 'omission':
-      return `never ${omitted(event)}`;
+      return event.untilMs === undefined
+        ? `never ${omitted(event)}`
+        : `had not ${omitted(event)} by ${moment(event.untilMs)}`;
     case 'overlap':
       return `received ${operationName(event, earlier)} while it was handling ${event.other.name}`;
   }
@@ -365,7 +377,7 @@ function lossClause({ file, what, newDirectory }: EventOf<'loss'>): string {
   return `${what === 'name' ? `${file} was gone` : `an older ${file} came back`}, because ${unsynced} was not synced`;
 }
 
-/** A phrase that can follow both "never" and "without having". */
+/** A phrase that can follow "never", "had not" and "without having". */
 function omitted(omission: Omission): string {
   switch (omission.what) {
     case 'store':

@@ -22,7 +22,7 @@ export function withUnknownCause(sentences: readonly string[]): string[] {
 
 function isMinor(fact: Fact): boolean {
   if (fact.kind === 'election') return fact.rival === undefined;
-  return fact.kind === 'log' || fact.kind === 'operation' || fact.kind === 'overlap';
+  return fact.kind === 'operation' || fact.kind === 'overlap';
 }
 
 function longest(sentences: readonly string[]): number {

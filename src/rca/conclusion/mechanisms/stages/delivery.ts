@@ -59,7 +59,7 @@ export function sent(journey: Journey): Diagnosis | undefined {
     responseEvent(run, request),
     reason !== flush || flush === undefined
       ? (omittedWrite(journey, node, responded) ??
-        eventAt(run, node, responded, { kind: 'omission', what: 'write', until: responded }))
+        eventAt(run, node, responded, { kind: 'omission', what: 'write', since: received, until: responded }))
       : undefined,
   ]);
 }

@@ -180,6 +180,7 @@ function lostByHolder(journey: Journey): Diagnosis | undefined {
       eventAt(run, holder, Math.min(Math.max(answered, request.responded), crash.at - 1), {
         kind: 'omission',
         what: 'store',
+        since: received,
         until: crash.at,
       }),
     crashEvent(run, crash),

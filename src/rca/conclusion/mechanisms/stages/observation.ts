@@ -174,6 +174,7 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
   const write = hops.find((call) => call.protocol !== 'file' && appliedAt(call) < request.responded);
   const [holder, source] = [write?.peer ?? request.node, query?.peer ?? observer.node];
   if (holder === source || (asked.length > 0 && !query)) return undefined;
+  if (!hasKnownCopies(journey, write, query)) return undefined;
   // Without a decoder, any message may have been a query.
   if (asked.some(({ peer, protocol }) => peer === holder || protocol === 'other')) return undefined;
   if (hops.some((call) => call.peer === source && appliedAt(call) < observer.received)) return undefined;
@@ -205,6 +206,8 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
         call.kind !== 'read' &&
         (call.operation === request.index || mentions(call, request.value)),
     );
+  // The node that has answered a write's client may only have forwarded the data, or dropped it.
+  if (write === undefined && propagation === undefined && !hasShownData(journey)) return undefined;
   const fill = query ? undefined : lastFill(journey, holder);
   const isOld =
     fill !== undefined &&
@@ -213,6 +216,7 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
     kind: 'omission',
     what: 'ask',
     peer: holder,
+    since: observer.received,
     until: observer.responded,
   });
   return diagnosis(['observed', 'missing'], request, [
@@ -228,6 +232,33 @@ function readElsewhere(journey: Journey): Diagnosis | undefined {
     failed ? callEvent(run, failed, { asOf: observer.responded }) : !query && unasked,
     query ? callEvent(run, query) : responseEvent(run, observer),
   ]);
+}
+
+/**
+ * Nodes that speak a protocol of their own may pass on any data and any query in it. Only a decoded write and
+ * a decoded query then show who had the data and who was asked. Shrinking may have removed those messages.
+ */
+function hasKnownCopies({ run, usual, request, observer }: Journey, write?: Call, query?: Call): boolean {
+  if (write !== undefined && query !== undefined) return true;
+  const isOpaque = (node: string): boolean =>
+    [run, usual?.run].some((each) => each !== undefined && each.opaquePeersOf(node).size > 0);
+  return write === undefined
+    ? !isOpaque(request.node) && !isOpaque(query?.peer ?? observer.node)
+    : !isOpaque(write.peer) || !isOpaque(observer.node);
+}
+
+/** Whether the node of the request has written its data to a file, or returned it to a client. */
+function hasShownData({ run, request, hops }: Journey): boolean {
+  const isReturned = ({ node, key, isRead, received, result }: Request): boolean =>
+    isRead &&
+    node === request.node &&
+    key === request.key &&
+    received > request.received &&
+    [result].flat().includes(request.value);
+  return (
+    hops.some(({ protocol, node }) => protocol === 'file' && node === request.node) ||
+    run.requests.some(isReturned)
+  );
 }
 
 /** The last query from which the observer's node can have taken the state in its memory. */

@@ -210,6 +210,8 @@ function between(journey: Journey, [first, second]: Pair): Optional[] {
         kind: 'omission',
         what: 'call',
         basis: 'others',
+        shape: omitted.shape,
+        since: first.sent,
         until: second.sent,
       }),
     readBack && callEvent(run, readBack),

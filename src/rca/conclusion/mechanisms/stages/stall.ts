@@ -10,7 +10,6 @@ import {
   isLeftOpen,
   type Link,
   linkOf,
-  newLogLine,
   openTransaction,
   pendingCall,
 } from '../links.ts';
@@ -19,22 +18,23 @@ import type { Recording, Request } from '../recording.ts';
 /** What these commands set up lasts only as long as the connection, or the server's process. */
 const SESSION_COMMANDS = new Set<string | undefined>(['SET', 'USE', 'PREPARE', 'SCRIPT', 'READONLY']);
 
-/** A request was not served although no fault was active any more. */
-export function resumed(run: Recording, request: Request, usual: Usual | undefined): Diagnosis | undefined {
+/** The possible reasons why a request was not served although no fault was active, the likeliest first. */
+export function* resumed(run: Recording, request: Request, usual: Usual | undefined): Generator<Diagnosis> {
   const own = request.calls.filter((call) => call.protocol !== 'file' && call.sent < request.responded);
   // A node that waits for another one is not to blame, so the last unsuccessful call is the most telling.
   const failed =
     own.findLast((call) => call.node !== request.node && isUnsuccessful(call)) ??
     own.find((call) => isUnsuccessful(call, request.responded));
-  if (failed !== undefined)
-    return failingCall(linkOf(run, failed.node, failed.peer, failed.sent), failed, request);
+  if (failed !== undefined) {
+    yield failingCall(linkOf(run, failed.node, failed.peer, failed.sent), failed, request);
+    return;
+  }
   const { node, f, received } = request;
   // The request may wait for a worker behind a queue or a broker.
-  const puts = own.filter(
-    (call) => call.node === node && (call.protocol === 'other' || call.kind === 'write'),
-  );
-  const worker = firstOf(puts, (put) => stalledWorker(run, put, request.responded));
-  if (worker !== undefined) return diagnosis(['handed', 'missing'], undefined, worker);
+  for (const put of own.filter((call) => call.node === node && call.kind === 'write')) {
+    const worker = stalledWorker(run, put, request.responded);
+    if (worker !== undefined) yield diagnosis(['handed', 'missing'], undefined, worker);
+  }
   const earlier = {
     run,
     calls: run.callsOf(node, -1, received).filter((call) => run.requestOf(call)?.f === f),
@@ -47,36 +47,31 @@ export function resumed(run: Recording, request: Request, usual: Usual | undefin
   const peers = omitted
     ? [omitted.peer]
     : [...run.connections.values()].flatMap((each) => (each.node === node ? each.peer : []));
-  return firstOf([...new Set(peers)], (peer) => {
+  for (const peer of new Set(peers)) {
     if (
       since.some(
         (call) => call.peer === peer && !isUnsuccessful(call) && (omitted ?? call).shape === call.shape,
       )
     )
-      return undefined;
+      continue;
     const link = linkOf(run, node, peer, NEVER);
     const leaked = link.calls.findLast((call) => isLeftOpen(run, call, run.actions.length));
     if (leaked !== undefined)
-      return diagnosis(
+      yield diagnosis(
         ['resumed', 'out-of-order'],
         undefined,
         openTransaction(run, leaked, run.actions.length),
       );
     const disturbed = disturbance(link, undefined);
     const events = disturbed.length === 0 && omitted ? lastWork(link, received) : disturbed;
-    if (events.length === 0) return undefined;
+    if (events.length === 0) continue;
     const at = Math.max(received, ...events.map((each) => each.at));
-    const omission =
-      omitted &&
-      eventAt(run, node, at, {
-        ...callQuote(model!.run, omitted),
-        kind: 'omission',
-        what: 'call',
-        basis: 'before',
-        until: NEVER,
-      });
-    return diagnosis(['resumed', 'missing'], undefined, [...events, omission]);
-  });
+    // A node that closes its new connections unused omits all calls, and not one in particular.
+    const omission = events.some(({ kind }) => kind === 'unused')
+      ? eventAt(run, node, at, { kind: 'omission', what: 'use', peer, until: NEVER })
+      : omitted && omissionOf(link, omitted, at, model!.run);
+    yield diagnosis(['resumed', 'missing'], undefined, [...events, omission]);
+  }
 }
 
 /** The node's last call before it stalled. That request may have kept a lock or a connection. */
@@ -91,12 +86,7 @@ function lastWork(link: Link, before: number): CauseEvent[] {
     run.requests.filter(({ received }) => received < request.received).reverse(),
     (other) => overlapEvent(run, other, request),
   );
-  return [
-    callEvent(run, last),
-    overlap ?? [],
-    responseEvent(run, request) ?? [],
-    newLogLine(link, last.sent),
-  ].flat();
+  return [callEvent(run, last), overlap ?? [], responseEvent(run, request) ?? []].flat();
 }
 
 /** The node still makes its call, but the call fails, or waits for a transaction that was left open. */
@@ -152,14 +142,13 @@ function isSetUpFor(call: Call, failed: Call): boolean {
 
 /** The data of `put` waited at its peer, while a worker had stopped asking that peer for it. */
 export function stalledWorker(run: Recording, put: Call, until: number): Optional[] | undefined {
+  // Only a decoded table or key relates a worker's call to the data.
+  if (put.protocol === 'other') return undefined;
   const workers = [...run.connections.values()].flatMap(({ node, peer }) => (peer === put.peer ? node : []));
   const links = [...new Set(workers)].map((node) => linkOf(run, node, put.peer, until));
   const touches = (call: Call): boolean =>
-    call.protocol === 'other'
-      ? sharedWords(call, put) > 0
-      : isSameData(call, put) ||
-        (put.args ?? []).some((key) => key === call.resource) ||
-        namesKey(call, put.resource);
+    (call.resource !== '' && (isSameData(call, put) || namesKey(put, call.resource))) ||
+    namesKey(call, put.resource);
   const isFetch = (call: Call): boolean =>
     call.script === undefined && (call.kind === 'read' || call.change === 'takes');
   // A blocking fetch that has reached a live peer waits only because there is no work.
@@ -201,12 +190,10 @@ export function stalledWorker(run: Recording, put: Call, until: number): Optiona
           (call.sent < put.received &&
             (isFetch(call) || link.broken.some(({ calls }) => calls.includes(call)))),
       );
-      const rank = (call: Call): number =>
-        2 * Number(isFetch(call)) +
-        Number(!isApplied(call)) +
-        (call.protocol === 'other' ? 1 / call.text.length : 0);
+      const rank = (call: Call): number => 2 * Number(isFetch(call)) + Number(!isApplied(call));
       const step = stopped.sort((a, b) => rank(a) - rank(b) || a.sent - b.sent).at(-1);
-      if (step === undefined) return link.node === put.node ? undefined : hungHandshake(link);
+      const servesClients = run.requests.some(({ node }) => node === link.node);
+      if (step === undefined) return servesClients ? undefined : hungHandshake(link);
       const events = disturbance(link, step);
       if (events.length === 0) return undefined;
       return [...events, omissionOf(link, step, Math.max(step.sent, ...events.map(({ at }) => at)))];
@@ -223,17 +210,16 @@ function hungHandshake({ run, node, peer, until, connections }: Link): CauseEven
   return [event, eventAt(run, node, event.at, { kind: 'omission', what: 'reconnect', peer, until })];
 }
 
-/** Without a decoder, a word such as a topic is all that relates a subscription to a message. */
-function sharedWords(one: Call, other: Call): number {
-  return (one.data.match(/[a-z_./-]{3,}/gi) ?? []).filter((word) => other.data.includes(word)).length;
-}
-
-function omissionOf({ run, node, until }: Link, step: Call, at: number): CauseEvent {
+/** `source` has the step. If only the run before shrinking has such a call, this node cannot make it "again". */
+function omissionOf({ run, node, until }: Link, step: Call, at: number, source: Recording = run): CauseEvent {
+  const { shape } = step;
+  const basis = run.callsOf(node, -1, at + 1).some((call) => call.shape === shape) ? 'before' : 'others';
   return eventAt(run, node, at, {
-    ...callQuote(run, step),
+    ...callQuote(source, step),
     kind: 'omission',
     what: 'call',
-    basis: 'before',
+    basis,
+    shape,
     until,
   });
 }

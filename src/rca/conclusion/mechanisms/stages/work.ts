@@ -11,7 +11,7 @@ import {
   responseAfter,
   unattempted,
 } from '../journey.ts';
-import { lastBreak } from '../links.ts';
+import { disturbance, lastBreak, linkOf } from '../links.ts';
 import { hasTaken, hasWord, isObserved, mayBeMissed, mentions } from '../suspects.ts';
 import { stalledWorker } from './stall.ts';
 
@@ -37,11 +37,30 @@ export function handed(journey: Journey): Diagnosis | undefined {
   });
 }
 
-/** A broker got the message and sends others to the observer's node, but none with this id arrived there. */
-function unrelayed({ run, request, observer, hasId }: Journey, put: Call): Diagnosis | undefined {
-  const [broker, peer, until] = [put.peer, observer.node, observer.received];
-  if (put.protocol !== 'other' || !hasId || !mentions(put, request.value) || peer === put.node)
-    return undefined;
+/**
+ * A broker got the message, but none with this id arrived at its receiver: a node to which the broker passes
+ * a usual request's message, or else that of the observer.
+ */
+function unrelayed(journey: Journey, put: Call): Diagnosis | undefined {
+  const { run, request, observer, hasId, usual } = journey;
+  if (put.protocol !== 'other' || !hasId || !mentions(put, request.value)) return undefined;
+  const isRelay = (call: Call): boolean => call.node === put.peer && call.protocol === 'other';
+  const receivers = (usual?.calls ?? [])
+    .filter((call) => isRelay(call) && mentions(call, usual!.request.value))
+    .map(({ peer }) => peer);
+  // Replicas also send to each other directly, so none of them has to pass the data on.
+  const direct = [run, usual?.run].flatMap((each) => [...(each?.opaquePeersOf(put.node) ?? [])]);
+  const peers = [...new Set([...receivers, observer.node])].filter(
+    (peer) => peer !== put.node && !direct.includes(peer),
+  );
+  const found = peers.map((peer) => unrelayedTo(peer, journey, put));
+  // Receivers may share the work, so the message need not reach each of them.
+  const isShared = peers.some((peer, i) => receivers.includes(peer) && found[i] === undefined);
+  return isShared ? found[peers.indexOf(observer.node)] : found.find((each) => each !== undefined);
+}
+
+function unrelayedTo(peer: string, { run, request, observer }: Journey, put: Call): Diagnosis | undefined {
+  const [broker, until] = [put.peer, observer.received];
   const relayed = run.callsOf(broker, -1, until).filter((call) => call.peer === peer);
   // A short binary message is an acknowledgment. A long one may hide the id.
   const carriers = relayed.filter(
@@ -55,13 +74,14 @@ function unrelayed({ run, request, observer, hasId }: Journey, put: Call): Diagn
     run,
     broker,
     Math.max(last?.sent ?? -1, put.answered === NEVER ? put.received : put.answered),
-    { kind: 'omission', what: 'relay', peer, until },
+    { kind: 'omission', what: 'relay', peer, since: put.received, until },
   );
   return {
     ...diagnosis(['handed', 'missing'], request, [
       last && callEvent(run, last),
       callEvent(run, put),
       omission,
+      ...disturbance(linkOf(run, peer, broker, until), undefined),
     ]),
     name: 'lost-message',
   };

@@ -13,6 +13,7 @@ const int = (value, bytes = 4) => Buffer.from(value.toString(16).padStart(2 * by
 const joined = (parts) => Buffer.concat(parts.map((part) => Buffer.from(part)));
 const packet = (type, ...parts) => joined([type, int(joined(parts).length + 4), ...parts]);
 const bulk = (text) => `$${text.length}\r\n${text}\r\n`;
+const TERMINATE = 'Terminate';
 const READY = packet('Z', 'I');
 
 function sqlResult(text) {
@@ -24,6 +25,7 @@ function sqlResult(text) {
 const SQL = {
   /** A list is a statement and its parameters. */
   request(query) {
+    if (query === TERMINATE) return packet('X');
     if (!Array.isArray(query)) return packet('Q', `${query}\0`);
     const [text, ...values] = query;
     const parameters = values.flatMap((value) => [int(value.length), value]);
@@ -128,6 +130,14 @@ class Task {
     const call = this.send(peer, text, line);
     call.deliver();
     call.answer(reply)();
+    return this;
+  }
+
+  /** Logs in to PostgreSQL on a new connection, and ends that without a query. */
+  connectInVain(peer) {
+    const { abandon, deliver } = new Task(this.#run, this.node, this.operation).send(peer, TERMINATE);
+    deliver();
+    abandon();
     return this;
   }
 

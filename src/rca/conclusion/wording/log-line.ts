@@ -1,0 +1,25 @@
+/** Quotes a line of a node's log. */
+import type { LogLine } from '../../../core/log-line.ts';
+import { fieldsOf } from '../facts.ts';
+import { clipped } from './phrases.ts';
+
+const LOG_CHARS_MAX = 100;
+
+export function logClause({ node, text }: LogLine): string {
+  return `${node} logged "${clipped(logText(text), LOG_CHARS_MAX).replace(/\.$/, '')}"`;
+}
+
+/** A structured line becomes its name and its scalar fields: `truncated: from 7, to 5`. */
+function logText(text: string): string {
+  const [, event, json] = /^(?:(\S+) )?(\{.*\})$/.exec(text) ?? [];
+  if (json === undefined) return text.replace(/^.{0,30}?\d\d:\d\d:\d\d[.,\d]*(Z| UTC)?\]?\s+/, '');
+  try {
+    const { t, ts, time, level, caller, cause, name, msg, ...fields } = fieldsOf(JSON.parse(json));
+    const scalars = Object.entries(fields).filter(([, value]) => typeof value !== 'object');
+    return [event ?? msg ?? name, scalars.map((field) => field.join(' ')).join(', ')]
+      .filter(Boolean)
+      .join(': ');
+  } catch {
+    return text;
+  }
+}
