@@ -621,6 +621,15 @@ it('quotes the error that a node keeps logging during an outage', () => {
   expect(conclusionText({ ...input, anomaly })).toContain('n2 logged "request 0 failed: the pool is empty"');
 });
 
+it('a log line displaces no other fact', () => {
+  const input = staleRead([kill(500), kill(1500, ['n3']), kill(2500, ['n1'])], { isMinimal: true });
+  const text = conclusionText({ ...input, logs: [line('n2', 3000, 'took a snapshot '.repeat(9))] });
+  expect(text).toContain('logged');
+  expect(text.match(/ at [\d.]+ s/g)).toEqual(
+    expect.arrayContaining(conclusionText(input).match(/ at [\d.]+ s/g)),
+  );
+});
+
 describe('the quoted log line', () => {
   const quoted = (logs, more) =>
     /(n\d) logged "(.*?)"/

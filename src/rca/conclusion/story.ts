@@ -8,7 +8,7 @@ import { decisiveUpdate, lastResponse, overlapIn, withMessages } from './operati
 import { type Scope, scopeOf } from './scope.ts';
 import { earlierViolation, isOutage, outageError } from './symptoms.ts';
 
-/** More facts do not fit into two sentences. */
+/** More facts, besides a log line, do not fit into two sentences. */
 const FACTS_MAX = 4;
 
 export function storyOf(input: ConclusionInput): Story {
@@ -43,7 +43,7 @@ export function storyOf(input: ConclusionInput): Story {
     overlap ?? (isUpdateRelevant ? traced : undefined),
     followsFault && !hasRival ? election : undefined,
   ];
-  const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX - logged.length);
+  const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX);
   return { facts: [...facts, ...logged], candidates, response };
 }
 

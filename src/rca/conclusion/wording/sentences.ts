@@ -8,9 +8,11 @@ import { sentence } from './phrases.ts';
 const SENTENCE_CHARS_MAX = 175;
 
 export function leadingSentences(story: Story, input: ConclusionInput): string[] {
-  const sentences = arranged(story, input);
+  // A log line may be incidental, so it displaces no other fact.
+  const facts = story.facts.filter(({ kind }) => kind !== 'log');
   const index = story.facts.findLastIndex(isMinor);
-  if (index < 0 || story.facts.length <= 2 || longest(sentences) <= SENTENCE_CHARS_MAX) return sentences;
+  if (index < 0 || facts.length <= 2 || longest(arranged({ ...story, facts }, input)) <= SENTENCE_CHARS_MAX)
+    return arranged(story, input);
   return leadingSentences({ ...story, facts: story.facts.toSpliced(index, 1) }, input);
 }
 
