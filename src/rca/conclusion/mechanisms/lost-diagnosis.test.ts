@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { withdrawalOf } from '../../../engine/explain/original-cause.ts';
 import { lostDiagnosis } from './lost-diagnosis.ts';
+import { diagnose } from './mechanism.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const ADD = 'UPDATE t SET n = n + 7 WHERE id = 1';
@@ -16,16 +17,11 @@ function exit(script, gapNs) {
 const lostReply = (run) => run.request('add', 7).loseReply('db', ADD, 'UPDATE 1');
 
 it.each([
-  ['has no operation', () => {}, undefined],
-  ['has the operation without its call', (run) => run.request('add', 7).end(), undefined],
-  [
-    'has the call without its error',
-    (run) => run.request('add', 7).call('db', ADD, 'UPDATE 1').end(),
-    undefined,
-  ],
-  ['has the cited steps', lostReply, 'handled'],
-])('the cause of an exit, if the shrunk run %s', (_, script, stage) => {
-  expect(lostDiagnosis(exit(lostReply, 0), exit(script, 1e9))?.stage).toBe(stage);
+  ['has no operation', () => {}],
+  ['has the error long before the exit', lostReply],
+])('drops the cause of an exit if the shrunk run %s', (_, script) => {
+  expect(diagnose(exit(lostReply, 0)).stage).toBe('handled');
+  expect(lostDiagnosis(exit(lostReply, 0), exit(script, 1e9))).toBeUndefined();
 });
 
 function wrongSum(script) {
@@ -35,12 +31,14 @@ function wrongSum(script) {
   return { ...run.record(), anomaly: { type: 'read-too-low', message: '', ops: [0, 2] } };
 }
 
-it('keeps the original cause of a wrong result if the shrunk run shows a second one', () => {
+it('keeps the original cause of a wrong result only if its steps survive, or the shrunk run shows a second one', () => {
   const original = wrongSum((add) => add.loseRequest('db', ADD).end());
   const killed = wrongSum((add, run) => [add.call('db', ADD, 'UPDATE 1').end(), run.kill('db')]);
   const unexplained = wrongSum((add) => add.call('db', ADD, 'UPDATE 1').end());
   expect(lostDiagnosis(original, killed).stage).toBe('applied');
   expect(lostDiagnosis(original, unexplained)).toBeUndefined();
+  const retried = wrongSum((add) => add.loseRequest('db', ADD).call('db', ADD, 'UPDATE 1').end());
+  expect(lostDiagnosis(original, retried).stage).toBe('applied');
   expect(lostDiagnosis(original, original)).toBeUndefined();
 });
 

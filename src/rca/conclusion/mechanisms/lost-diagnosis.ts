@@ -16,11 +16,12 @@ export function lostDiagnosis(
   const [found, own] = [diagnose(original), shrunk && diagnose(shrunk)];
   if (found === undefined || !isOtherCause(found, own)) return undefined;
   if (!shrunk?.actions?.length) return found;
-  // Two bugs may lead to one wrong result, whereas shrinking keeps the very error of a crash.
-  const isOtherFailure =
-    own !== undefined && own.stage !== 'unknown' && anomalyTraits(shrunk.anomaly).symptom !== 'exit';
+  // Shrinking keeps the very error of a crash, so a cause that is no longer right before it was not needed.
+  if (anomalyTraits(shrunk.anomaly).symptom === 'exit') return undefined;
+  // Two bugs may lead to one wrong result.
+  if (own !== undefined && own.stage !== 'unknown') return found;
   const [before, after] = [original, shrunk].map((run) => recordingOf({ ...run, actions: run.actions! }));
-  return isOtherFailure || hasSurvived(found, before!, after!) ? found : undefined;
+  return hasSurvived(found, before!, after!) ? found : undefined;
 }
 
 /** Shrinking changes values, times and nodes, so steps are compared by their kind. */
