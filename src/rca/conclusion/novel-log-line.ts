@@ -70,7 +70,7 @@ export function novelLogLine(
       .sort((a, b) => b.length - a.length);
     if (wantsSymptom && commonest.length > 1) return commonest[0];
     const rare = own.filter(({ length }) => length <= RARE_MAX).map(([first]) => first!);
-    // A restarted node first reports what it has found. Any other has stayed in the state that it reported last.
+    // A restarted node first reports what it has found. Any other is in the state that it reported last.
     const downMs = lastDownMs(input, node, untilMs);
     const line =
       rare.find((each) => downMs >= sinceMs && msOf(each) > downMs) ?? rare.at(-1) ?? own.at(-1)?.[0];

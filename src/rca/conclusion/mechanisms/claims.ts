@@ -1,10 +1,10 @@
 /**
- * The test that every diagnosis passes before it is worded. A stage looks only at the calls that it expects to
- * matter, so its claims are tested here against everything that the run has recorded.
+ * The test that every diagnosis passes before it is worded. A stage looks only at the calls that it expects
+ * to matter, so its claims are tested here against everything that the run has recorded.
  *
- * For example, a stage finds that a worker's `BLPOP jobs 0` failed, and claims that the worker made no such call
- * again before the final read. If the recording has one in that period, even for another purpose, the diagnosis
- * is rejected. If it has one only after the read, the sentence gives the time of the read instead of "never".
+ * For example, a stage finds that a worker's `BLPOP jobs 0` failed, and claims that the worker made no such
+ * call again before the final read. If the recording has one in that period, even for another purpose, the
+ * diagnosis is rejected. If it has one only after the read, the sentence gives that time instead of "never".
  */
 import { type Call, NEVER } from './calls.ts';
 import type { CauseEvent, Diagnosis } from './diagnosis.ts';

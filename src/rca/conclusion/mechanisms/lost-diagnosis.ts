@@ -1,6 +1,6 @@
 /**
- * What shrinking says about the cause of the original run. Shrinking is an experiment: if the run fails in the
- * same way without a step that the cause cites, that step was a coincidence.
+ * What shrinking says about the cause of the original run. Shrinking is an experiment: if the run fails in
+ * the same way without a step that the cause cites, that step was a coincidence.
  */
 import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { type Call, isUnsuccessful } from './calls.ts';

@@ -40,6 +40,7 @@ it('quotes a new log line although the cause is not known, and cites it among th
   const run = new ScriptedRun();
   run.request('add', 7).call('db', INSERT, 'INSERT 0 1').end();
   run.pause('db');
+  run.timeNs += 1e6;
   run.add('api', { kind: 'log', text: 'The socket never settled.' });
   run.request('read').call('db', 'SELECT n FROM t', 'SELECT 0').end('ok', []);
   expect(run.explain('lost', { id: 7 })).toMatch(

@@ -210,7 +210,7 @@ function hungHandshake({ run, node, peer, until, connections }: Link): CauseEven
   return [event, eventAt(run, node, event.at, { kind: 'omission', what: 'reconnect', peer, until })];
 }
 
-/** `source` has the step. If only the run before shrinking has such a call, this node cannot make it "again". */
+/** `source` has the step. A node cannot make a call "again" that only the run before shrinking has. */
 function omissionOf({ run, node, until }: Link, step: Call, at: number, source: Recording = run): CauseEvent {
   const { shape } = step;
   const basis = run.callsOf(node, -1, at + 1).some((call) => call.shape === shape) ? 'before' : 'others';
