@@ -62,7 +62,7 @@ interface ExplainedShrunk extends Explained {
 
 export interface ExplainRequest extends ShrinkRequest {
   /** Receives the conclusion about the run before shrinking, if its recorded calls show the cause. */
-  onOriginalConclusion?(conclusion: readonly string[]): void;
+  onOriginalConclusion?(cause: Explained['cause']): void;
   /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
   onEarlyConclusion?(explained: ExplainedShrunk): void;
   /** Receives the conclusion that follows shrinking, which is already stored. */
@@ -79,9 +79,9 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     if (followed !== undefined || unshrunk !== undefined) return;
     if (!isFollowed) followed = await followOriginal(request.stored, original, tools, context);
     isFollowed = true;
-    if (followed !== undefined) return request.onOriginalConclusion?.(followed.cause.conclusion);
+    if (followed !== undefined) return request.onOriginalConclusion?.(followed.cause);
     unshrunk = await recordedCause(request.stored, original, context.catalog);
-    if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk.conclusion);
+    if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk);
   };
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     const isExplained = request.stored.cause !== undefined && request.anomaly === undefined;

@@ -53,3 +53,37 @@ it.each([false, true])(
     expect(quoted).toEqual(isHidden ? expect.stringMatching(CAUSE) : undefined);
   },
 );
+
+it('explain withdraws the cause of an exit that needs none of its steps', async () => {
+  const crashing = new InProcessUser({
+    'target.yaml': `roles:
+  store: { run: 'node {dir}/store.mjs', ports: [8080] }
+  api: { run: 'node {dir}/api.mjs', ports: [8080], after: [store], environment: { STORE: '{store.host}' } }
+clientRole: api
+clients: { set: { http: { add: 'POST /{key}/{value}', read: 'GET /{key}' } } }
+`,
+    'store.mjs': `import http from 'node:http';
+http.createServer((_, response) => response.writeHead(503).end()).listen(8080);`,
+    'api.mjs': `import http from 'node:http';
+const fail = () => { throw new Error('the job failed', { cause: new TypeError('no lease') }); };
+const sets = {};
+http.createServer(async ({ method, url }, response) => {
+  const [, key, value] = url.split('/');
+  sets[key] ??= new Set();
+  if (value) sets[key].add(Number(value));
+  if (value) setTimeout(fail, 500);
+  await fetch('http://' + process.env.STORE + ':8080/', { method });
+  response.end(JSON.stringify([...sets[key]]));
+}).listen(8080);`,
+  });
+  const failed = await crashing.run(
+    'test target.yaml --on sim --nemesis none -t 1 -r 100 --recovery 1 --seed 1 --no-report',
+  );
+  expect(failed.stdout, failed.stderr).toContain('caused by TypeError: no lease');
+  withoutBaseline();
+  const { stdout } = await crashing.runHere('explain latest --budget 10s', { jobMs: 100 });
+  const [early, final] = stdout.split('The conclusion above is withdrawn');
+  expect(early).toContain('A node exited right after an error');
+  expect(final, stdout).toContain('caused by TypeError: no lease');
+  expect(final).not.toContain('right after an error');
+});

@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { withdrawalOf } from '../../engine/explain/original-cause.ts';
 import { causeOfStored } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
 import { canSimulate, type Search, searchSimulator } from '../../engine/explain/simulator-search.ts';
@@ -57,10 +58,12 @@ export const explain: Command = async (options, session) => {
 async function explainSimulated(request: ShrinkRequest, session: Session): Promise<Explained> {
   const { terminal } = session;
   let printed: readonly string[] = [];
+  let original: Explained['cause'] | undefined;
   const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
-    onOriginalConclusion(conclusion) {
+    onOriginalConclusion(cause) {
+      original = cause;
       const status = 'That describes the original run, which is not shrunk yet. Ctrl-C stops shrinking.';
-      terminal.print([...paragraph(conclusion), ...paragraph([status])]);
+      terminal.print([...paragraph(cause.conclusion), ...paragraph([status])]);
     },
     onEarlyConclusion({ cause, report, shrinking: { smallest, pairs } }) {
       const size = sizeText(sizeOf(smallest, pairs));
@@ -69,7 +72,7 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
     },
     onConclusion({ cause, report, isEarlier }, hasTimeLeft) {
       printed = cause.conclusion;
-      if (isEarlier) terminal.print(paragraph([EARLIER_NOTICE]));
+      terminal.print(paragraph(isEarlier ? [EARLIER_NOTICE] : withdrawalOf(original, cause)));
       terminal.print([...conclusionLines(cause), ...(hasTimeLeft ? readyLines(report) : [])]);
     },
     onCounterfactuals({ cause: { conclusion }, shrinking, explanation }) {

@@ -1,7 +1,8 @@
 /** What the observed replay of a shrunk run says about its failure. `explain` and suites both use it. */
 import type { Catalog } from '../../catalog.ts';
 import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
-import { diagnose, isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
+import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
 import { conclusionOfCopies, isDecisive, mayNeedCopies } from '../../rca/copies/conclusion.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
@@ -53,7 +54,7 @@ export async function causeOfReplay(
   const unshrunk = unshrunkRun(replay);
   const input = anomaly && { ...facts, ...evidence, anomaly, unshrunk, isShrunk: true };
   const diagnosis = input && diagnose(input);
-  const original = unshrunk?.anomaly && diagnose({ ...unshrunk, anomaly: unshrunk.anomaly });
+  const original = unshrunk?.anomaly && lostDiagnosis({ ...unshrunk, anomaly: unshrunk.anomaly }, input);
   const { finding } = replay;
   const ofCopies =
     input && isDecisive(finding, diagnosis) && conclusionOfCopies(input, finding, siteLocator());
@@ -64,8 +65,7 @@ export async function causeOfReplay(
     }),
     ...(finding && { copies: pictureOf(finding, faults) }),
     ...(original &&
-      !(ofCopies && mayNeedCopies(original)) &&
-      isOtherCause(original, diagnosis) && { originalConclusion: diagnosisSentences(original) }),
+      !(ofCopies && mayNeedCopies(original)) && { originalConclusion: diagnosisSentences(original) }),
     firstViolation: firstViolationOf(results),
     ...(anomaly && { anomaly: anomaly.message }),
     ...timelines,

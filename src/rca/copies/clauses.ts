@@ -37,7 +37,7 @@ const DISCARDS: Readonly<Partial<Record<Removal, string>>> = {
   replaced: 'replacing',
 };
 const VALUE_CHARS_MAX = 24;
-/** An election or a restart that is this recent may explain a read. */
+/** An election that is this recent may explain a read. */
 const RECENT_MS = 1000;
 
 /** `"write 3" on key 0`, or for a step of a transaction `the write of 3 on key 0 ("txn", op 12)` */
@@ -137,7 +137,9 @@ export class Clauses {
   #absence(node: string): string {
     const trail = this.#trail;
     const { at, suspect, exposure } = this.#finding;
-    const attempt = trail.carriers.find(({ to, sent }) => to === node && sent < at);
+    const attempt = trail.carriers.find(
+      ({ from, to, sent }) => to === node && sent < at && trail.nodes.includes(from),
+    );
     if (attempt === undefined) {
       const [invoked, { sent }] = [trail.differences.invokedAt(suspect.op), exposure.response];
       const obstacle = this.#obstacle(node, trail.holders(sent), invoked, sent);
@@ -145,9 +147,9 @@ export class Clauses {
     }
     const { from, sent } = attempt;
     const obstacle = this.#obstacle(node, [from], sent, sent);
-    const arrival = trail.receiptsOf(node, NEVER)[0];
+    const arrival = trail.receiptsOf(node, NEVER).find(({ received }) => received > at);
     const fate = arrival ? `received it only at ${this.#time(arrival.received)}` : 'had not received it';
-    const sending = `${this.#sender(attempt)} sent it to ${node} at ${this.#time(sent)}`;
+    const sending = `${from} sent it to ${node} at ${this.#time(sent)}`;
     return `${sending}${obstacle && `, ${obstacle}`}, but ${node} ${fate}`;
   }
 
@@ -201,21 +203,22 @@ export class Clauses {
     return `${node} became ${role} ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
   }
 
-  /** The observer's response, and whose state it had. Empty if the response is not known. */
-  read(how: string, election?: NodeSpan): string[] {
+  /** Whose state the observer got; empty if that is not known. The last sentence says what the observer saw. */
+  read(election?: NodeSpan): string[] {
     const { path, suspect } = this.#finding;
-    if (path === undefined) return [];
+    if (path?.sources === undefined) return [];
     const { response, sources, isLocal } = path;
     const { from, sent } = response;
     const sinceMs = this.#trail.differences.msAt(sent) - (election?.fromMs ?? NEVER);
     const isRecent = sinceMs >= 0 && sinceMs < RECENT_MS && !election!.isObserved;
-    const when = `at ${this.#time(sent)}${isRecent ? `, ${duration(sinceMs)} after that election,` : ''}`;
-    const others = sources?.filter((node) => node !== from) ?? [];
-    const own = `, from its own state${isLocal && this.#trail.nodes.length > 1 ? ' and without hearing from another node' : ''}`;
-    const origin = others.length > 0 ? `, from the state of ${listed(others)}` : sources ? own : '';
+    const when = isRecent ? `${duration(sinceMs)} later` : `at ${this.#time(sent)}`;
+    const others = sources.filter((node) => node !== from);
+    const alone = isLocal && this.#trail.nodes.length > 1 ? ', without hearing from another node' : '';
+    const state = others.length > 0 ? `the state of ${listed(others)}` : `its own state${alone}`;
     const server = election?.node === from ? from : this.#withRole(from, sent);
-    const read = operationText(this.#history, suspect.observer!);
-    return [`${when} ${server} answered ${read} ${how}${origin}${this.#site(sent)}`];
+    const observer = suspect.observer!;
+    const read = this.#history.accessAt(observer) === 'read' ? 'read' : `"${this.#history.fAt(observer)}"`;
+    return [`${when}, ${server} answered the ${read} from ${state}${this.#site(sent)}`];
   }
 
   #sender({ from }: Transfer): string {

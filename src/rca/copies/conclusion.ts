@@ -2,9 +2,11 @@
 import type { Cause } from '../../views/report.ts';
 import { type ConclusionInput, conclusionOf } from '../conclusion/conclusion.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
+import { novelLogLine } from '../conclusion/novel-log-line.ts';
 import { storyOf } from '../conclusion/story.ts';
 import { clauseOf } from '../conclusion/wording/clauses.ts';
 import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
+import { logClause } from '../conclusion/wording/log-line.ts';
 import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
 import type { SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
@@ -52,7 +54,10 @@ export function conclusionOfCopies(
   siteOf: SiteOf,
 ): Required<Pick<Cause, 'conclusion' | 'diagnosis'>> {
   const violation = storyOf(input).facts.find(({ kind }) => kind === 'violation');
-  const context = [...neededFaults(input), ...(violation ? [clauseOf(violation, undefined, input)] : [])];
+  const context = [
+    ...neededFaults(input),
+    ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
+  ];
   return {
     conclusion: [
       ...findingSentences(finding, input.faults, siteOf),
@@ -61,6 +66,14 @@ export function conclusionOfCopies(
     ],
     diagnosis: DEFECTS[finding.kind],
   };
+}
+
+/** If a node had the write and did not use it, only that node's log can say why. */
+function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
+  if (finding.kind !== 'not-applied' && finding.kind !== 'not-recovered') return [];
+  const sinceMs = input.history.timeNsAt(finding.suspect.op) / 1e6;
+  const line = novelLogLine(input, { sinceMs, nodes: [finding.node] });
+  return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];
 }
 
 function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {

@@ -52,8 +52,11 @@ export function pathOfResult(path: ReadPath, op: number, returned: Trail): ReadP
 export function pathOfRequest(path: ReadPath, key: Trail): ReadPath {
   const { request, response } = path;
   if (key.differences.end <= response.sent || !key.differences.differsAt(request.sent)) return path;
+  // The client may have tried other nodes before.
+  const isPassedOn = ({ from, sent }: Transfer): boolean =>
+    key.nodes.includes(from) && sent > request.received;
   const reached = key.nodes.filter(
-    (node) => node !== response.from && key.receiptsOf(node, response.sent).length > 0,
+    (node) => node !== response.from && key.receiptsOf(node, response.sent).some(isPassedOn),
   );
   return reached.length > 1 ? path : { ...path, sources: [reached[0] ?? response.from] };
 }

@@ -41,13 +41,13 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
   const spread = [say.exposure(), say.spread(lost.some(([, loss]) => isByCrash(loss)))];
   const election = recentElection(finding);
   const elected = election === undefined ? [] : [say.election(election)];
-  const missed = [...elected, ...say.read('without the write', election)];
+  const missed = [...elected, ...say.read(election)];
   switch (finding.kind) {
     case 'lost':
       return [spread, [...losses, ...neverReceived(finding)]];
     case 'failover': {
       const leader = finding.election;
-      const read = path?.sources?.includes(leader.node) ? say.read('without the write', leader) : [];
+      const read = path?.sources?.includes(leader.node) ? say.read(leader) : [];
       return [spread, [...say.state(leader.node), ...losses], [say.election(leader), ...read]];
     }
     case 'former-leader-write': {
@@ -56,14 +56,14 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     }
     case 'former-leader-read': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} did not step down`;
-      return [[say.exposure()], [rivalry, ...say.state(finding.node)], say.read('without the write')];
+      return [[say.exposure()], [rivalry, ...say.state(finding.node)], say.read()];
     }
     case 'stale':
       return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
     case 'overwritten': {
       const old = say.sending(finding.origin, 'the older value', path!.returned!.trail);
       const order = `${old}, and it reached ${finding.node} after the write`;
-      return [[say.exposure()], [order], say.read('with the older value')];
+      return [[say.exposure()], [order], say.read()];
     }
     case 'not-recovered': {
       const { node, downtime } = finding;
@@ -73,7 +73,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     case 'not-applied':
       return [[say.exposure()], [...say.state(finding.node), ...missed], [NOT_APPLIED]];
     case 'rejected':
-      return [spread, [...elected, ...say.read('with the write', election)]];
+      return [spread, [...elected, ...say.read(election)]];
     case 'repeated': {
       const { node, copies, origin } = finding;
       const [first, second] = say.storedTwice(node, copies);

@@ -53,9 +53,16 @@ export class Trail {
       this.#files.set(node, new StoredCopies(differences));
       this.#downtimes.set(node, []);
     }
-    const receipts = new Set(this.carriers.map(({ received }) => received));
+    const requests = this.carriers.filter(({ from }) => !nodes.includes(from));
+    // A node that its client has left for another has a copy only if it stores the value or passes it on.
+    const left = requests.filter(({ to }) => to !== requests.at(-1)!.to);
+    const dismissals = this.carriers.filter(({ from, channel }) =>
+      left.some((each) => each.to === from && each.channel === channel),
+    );
+    const receipts = new Set(this.carriers.flatMap((each) => (left.includes(each) ? [] : each.received)));
+    const ignored = new Set(dismissals.map(({ sent }) => sent));
     for (let at = 0; at < differences.end; at++)
-      if (this.#files.has(differences.actions[at]!.node)) this.#add(at, receipts.has(at));
+      if (this.#files.has(differences.actions[at]!.node) && !ignored.has(at)) this.#add(at, receipts.has(at));
   }
 
   #add(at: number, isReceipt: boolean): void {
