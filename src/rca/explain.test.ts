@@ -21,7 +21,7 @@ const REPLAY: RecordedReplay = {
 };
 
 /** The run fails if it has the kill, and it is kept until `decidedNs`. */
-async function findings(replaysMax: number, decidedNs = 6e8): Promise<string[]> {
+async function findings(replaysMax: number, decidedNs = 6e8, isMinimal = false): Promise<string[]> {
   let left = replaysMax;
   const observe = async (runs: readonly Reproduction[]) =>
     runs
@@ -40,7 +40,14 @@ async function findings(replaysMax: number, decidedNs = 6e8): Promise<string[]> 
   };
   const pairs = [{ begin: 'kill', end: 'start' }];
   return findingsOf(
-    await explain({ reproduction: RUN, pairs, trials, replay: REPLAY, record: async () => REPLAY }),
+    await explain({
+      reproduction: RUN,
+      isMinimal,
+      pairs,
+      trials,
+      replay: REPLAY,
+      record: async () => REPLAY,
+    }),
     'budget',
   );
 }
@@ -50,6 +57,17 @@ it('states one rate for a fault, and none for the time before it', async () => {
   expect(all.filter((line) => /\/30|Timing/.test(line))).toEqual([
     'The fault kill on n1 at 0.400 s is necessary: with random timing from then on, 30/30 reruns fail with it, and 0/30 without it.',
   ]);
+});
+
+it('spends no reruns on whether a minimal run needs its fault', async () => {
+  const all = await findings(Infinity, 3e8, true);
+  expect(all.join('\n')).not.toContain('is necessary');
+  expect(all).toContainEqual(
+    expect.stringMatching(/^The shrunk run still fails if kill on n1 .* is shifted/),
+  );
+  // The baseline and the curve take 300 replays, and the other changes 15. Testing the fault would take 60.
+  const isComplete = async (isMinimal) => !(await findings(330, 3e8, isMinimal)).join().includes('budget');
+  expect([await isComplete(true), await isComplete(false)]).toEqual([true, false]);
 });
 
 it('finds the millisecond that decides the failure', async () => {

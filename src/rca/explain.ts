@@ -23,10 +23,13 @@ export interface Ratio {
   readonly futures: number;
 }
 
-/** The effect of removing one fault. */
-export interface Counterfactual {
+export interface PlannedFault {
   readonly fault: PlanOp;
   readonly kind?: FaultKind | undefined;
+}
+
+/** The effect of removing one fault. */
+export interface Counterfactual extends PlannedFault {
   /** Both share the prefix of the run up to the fault. */
   readonly withIt: Ratio;
   readonly without: Ratio;
@@ -47,6 +50,8 @@ export interface CurvePoint extends Ratio {
 export interface Explanation {
   /** The unchanged plan, re-seeded from the start. */
   readonly baseline: Ratio;
+  readonly faults: readonly PlannedFault[];
+  /** Empty for a minimal run, whose faults shrinking has proved necessary. */
   readonly counterfactuals: readonly Counterfactual[];
   /** Messages between nodes without any one of which the run passes. */
   readonly decisive: readonly SentMessage[];
@@ -77,6 +82,8 @@ export interface Decision {
 export interface ExplainInput {
   /** Preferably a shrunk run, in which little is irrelevant. */
   readonly reproduction: Reproduction;
+  /** Shrinking has shown that the failure needs each fault, so no reruns test that again. */
+  readonly isMinimal?: boolean;
   readonly pairs: readonly FaultPair[];
   readonly trials: Trials;
   /** The events of that run. */
@@ -90,6 +97,7 @@ export interface ExplainInput {
 /** The explanation before any experiment. */
 export const NOT_MEASURED: Explanation = {
   baseline: { failing: 0, futures: 0 },
+  faults: [],
   counterfactuals: [],
   decisive: [],
   messageCount: 0,
@@ -104,7 +112,7 @@ export const NOT_MEASURED: Explanation = {
 
 /** Continuations per ratio. */
 const RERUNS = 30;
-/** The first finding needs the baseline, and reruns with and without one fault. */
+/** The first finding needs at most the baseline, and reruns with and without one fault. */
 export const FIRST_FINDING_REPLAYS = 3 * RERUNS;
 /** Of more passing runs than this, those that diverge last are examined. */
 const PASSING_RUNS_MAX = 30;
@@ -125,10 +133,13 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
     return plain.futures === RERUNS && other.futures === RERUNS ? [{ plain, other }] : [];
   };
   const baseline = await ratioOf(reproduction, 0);
+  const faults = reproduction.plan.ops
+    .filter((op) => isFault(op, pairs))
+    .map((fault): PlannedFault => ({ fault, kind: plannedTraits(fault, pairs).kind }));
   const counterfactuals: Counterfactual[] = [];
-  for (const fault of reproduction.plan.ops.filter((op) => isFault(op, pairs)))
+  for (const { fault, kind } of input.isMinimal ? [] : faults)
     for (const { plain, other } of await compared({ kind: 'without', fault }, fault.timeNs))
-      counterfactuals.push({ fault, kind: plannedTraits(fault, pairs).kind, withIt: plain, without: other });
+      counterfactuals.push({ fault, kind, withIt: plain, without: other });
   const curve = await curveOf(
     (atNs) => ratioOf(reproduction, atNs),
     curveStartNs(input),
@@ -152,6 +163,7 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
   const rise = steepest(curve);
   return {
     baseline,
+    faults,
     counterfactuals,
     decisive,
     messageCount: messages.length,

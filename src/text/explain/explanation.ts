@@ -29,11 +29,11 @@ export function mainFindingsOf(explanation: Explanation): string[] {
 
 /** All findings, for the report. `cutoff` is the reason if the explanation is incomplete. */
 export function findingsOf(explanation: Explanation, cutoff: Cutoff): string[] {
-  const { counterfactuals, changeResults, decisive, decided, isComplete } = explanation;
+  const { faults, changeResults, decisive, decided, isComplete } = explanation;
   return [
     ...rateLines(explanation, true),
     ...(decided === null ? [] : [decisionLine(decided)]),
-    ...counterfactuals.flatMap(({ fault, kind }) => timingText(fault, changeResults, kind) ?? []),
+    ...faults.flatMap(({ fault, kind }) => timingText(fault, changeResults, kind) ?? []),
     ...changeLines(explanation),
     ...(decisive.length === 0 ? [] : [decisiveLine(decisive.length)]),
     ...(isComplete ? [] : [`Some experiments were not run, because ${CUTOFF_TEXTS[cutoff]}.`]),
