@@ -35,6 +35,7 @@ function responsesOf(name, { plan, load }) {
  * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
  * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects results,
  * also in runs that pass, `client-drop` leaves results out, and `client-reshape` replaces a return value.
+ * `admit-all` ends the rejections that runs with faults have, and `garble` makes a few requests fail in any run.
  */
 function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity, variants = [] } = {}) {
   const outcomeOf = ({ run, patch }: Experiment): Outcome => {
@@ -57,6 +58,8 @@ function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infin
         hash: Number(name === 'blind' || (name === 'client-fix' && run.scenario.nemeses.length > 0)),
         results: 50,
         chars: name === 'client-drop' ? 100 : 1000,
+        rejected: run.scenario.nemeses.length > 0 ? { unavailable: name === 'admit-all' ? 1 : 30 } : {},
+        indeterminate: name === 'garble' ? { 'client-error': 4 } : {},
       },
       coverage: name === 'disable' ? {} : FEATURE,
       patches: names.map((each) => ({
@@ -97,7 +100,7 @@ describe('fault localization', () => {
       plan: RUN.plan,
       load: {},
     }));
-    const names = [...DECOYS.filter((name) => name !== 'blind'), 'reject'];
+    const names = [...DECOYS.filter((name) => name !== 'blind'), 'garble', 'reject'];
     const { suspects, sample, seeds } = await localize(names, { failureRate: 0.02, variants });
     expect([suspects.map(({ site }) => site.text), sample, seeds.failing]).toEqual([
       ['reject'],
@@ -116,6 +119,7 @@ describe('fault localization', () => {
   it.each([
     ['no-fix', DECOYS, {}],
     ['no-fix', ['break-monitor'], {}],
+    ['no-fix', ['admit-all'], {}],
     ['ambiguous', ['fix1', 'fix2', 'fix3', 'fix4'], {}],
     ['rare', ['fix'], { failureRate: 0.02 }],
     ['no-time', ['fix'], { runsMax: 3 }],

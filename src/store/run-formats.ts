@@ -475,7 +475,17 @@ const explanation = v.object({
   decided: v.nullish(v.object({ fromMs: number, toMs: number })),
   story: v.object({ lanes: strings, leftOut: number, rows: storyRows }),
   twin: v.nullish(v.object({ partsMs: number, sentences: strings, rows: storyRows })),
-  suspects: v.optional(v.array(v.object({ name: string, place: string, evidence: string, source: strings }))),
+  suspects: v.optional(
+    v.array(
+      v.object({
+        name: string,
+        place: string,
+        evidence: string,
+        source: strings,
+        firstLine: v.optional(number),
+      }),
+    ),
+  ),
   basis: v.optional(string),
   advice: v.optional(strings),
   firstViolation: v.nullish(

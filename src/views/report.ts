@@ -100,8 +100,10 @@ export interface Suspect {
   readonly place: string;
   /** The evidence against it. */
   readonly evidence: string;
-  /** Its first lines, if the source is available. */
+  /** Its lines, if the source is available. Of a very long function, those around the patched line. */
   readonly source: readonly string[];
+  /** The number of the first line of `source`. Explanations of releases up to 0.4.0 lack it. */
+  readonly firstLine?: number;
 }
 
 /** A passing run, from where it diverges from the failing one. */

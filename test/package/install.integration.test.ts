@@ -91,6 +91,22 @@ function dangling(among: RegExp, reference: RegExp): string[] {
   );
 }
 
+it('locates the functions of its targets in their TypeScript, without source maps', async () => {
+  const locator = path.join(installed, 'dist/src/engine/explain/source-locator.js');
+  const { sourceLocatorOf } = await import(locator);
+  const compiled = 'dist/targets/cache/tiers/memory.js';
+  const lineOf = (file: string) =>
+    read(file)
+      .split('\n')
+      .findIndex((line) => /^ +isAbsent\(/.test(line)) + 1;
+  const locate = sourceLocatorOf(read(compiled), path.join(installed, compiled));
+  expect(packed.has(`${compiled}.map`)).toBe(false);
+  expect(locate(lineOf(compiled), 4)).toMatchObject({
+    file: expect.stringMatching(/faultline\/targets\/cache\/tiers\/memory\.ts$/),
+    line: lineOf('targets/cache/tiers/memory.ts'),
+  });
+});
+
 it('has every entry point', () => {
   const entries = Object.values<string | object>({ ...manifest.exports, ...manifest.bin })
     .flatMap((entry) => (typeof entry === 'string' ? [entry] : Object.values(entry)))

@@ -9,6 +9,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { licencesOf } from './licences.mjs';
+import { writeLineMaps } from './line-maps.mjs';
 import { writeModuleTable } from './module-table.mjs';
 
 const DIST = path.resolve('dist');
@@ -47,6 +48,7 @@ async function bundle() {
   const { writeManifest } = await import(pathToFileURL(path.join(DIST, 'src/cli/listing.js')).href);
   await writeManifest();
   await writeModuleTable(DIST);
+  writeLineMaps(DIST);
 }
 
 /**

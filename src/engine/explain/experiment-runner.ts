@@ -94,12 +94,22 @@ function responsesIn(history: History): number {
 
 function observedIn(history: History): NonNullable<Outcome['observed']> {
   const results = new Set<string>();
+  const served: Record<string, number> = {};
+  const rejected: Record<string, number> = {};
+  const indeterminate: Record<string, number> = {};
   let hash = 0;
   for (let i = 0; i < history.length; i++) {
     if (!history.isClient(i) || history.typeAt(i) === 'invoke') continue;
     const result = JSON.stringify([history.fAt(i), history.typeAt(i), history.keyAt(i), history.valueAt(i)]);
     results.add(result);
     hash = hashString(`${hash} ${result}`);
+    const [type, error] = [history.typeAt(i), history.errorAt(i)];
+    const [counts, kind] =
+      responseKind(type, error) === 'served'
+        ? [served, history.fAt(i)]
+        : [type === 'fail' ? rejected : indeterminate, error ?? type];
+    counts[kind] = (counts[kind] ?? 0) + 1;
   }
-  return { hash, results: results.size, chars: [...results].reduce((sum, { length }) => sum + length, 0) };
+  const chars = [...results].reduce((sum, { length }) => sum + length, 0);
+  return { hash, results: results.size, chars, served, rejected, indeterminate };
 }

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { instrumented, type Locate } from '../../rca/instrument/instrument.ts';
 import { SYNC_HOOKS } from '../../startup/sync-hooks.ts';
+import { locatorOf, sourceLocatorOf } from './source-locator.ts';
 
 const PACKAGE = fileURLToPath(new URL('../../..', import.meta.url));
 const OWN_CODE = /^(dist[\\/])?(src|bundle)[\\/]/;
@@ -22,7 +23,7 @@ export const load: LoadHook = async (url, context, nextLoad) => rewritten(url, a
 function rewritten(url: string, loaded: LoadFnOutput): LoadFnOutput {
   if (!isOfTarget(url) || loaded.format !== 'module') return loaded;
   const code = String(loaded.source);
-  return { ...loaded, source: instrumented(code, locator(code, fileURLToPath(url))) };
+  return { ...loaded, source: instrumented(code, sourceLocatorOf(code, fileURLToPath(url))) };
 }
 
 /**
@@ -32,8 +33,17 @@ function rewritten(url: string, loaded: LoadFnOutput): LoadFnOutput {
 export function instrumentedProgram(code: string, file: string, sourceMap: string | null): string {
   if (file.split(path.sep).includes('node_modules') || OWN_CODE.test(path.relative(PACKAGE, file)))
     return code;
-  const map = sourceMap === null ? null : new SourceMap(JSON.parse(sourceMap));
-  return instrumented(code, (line, column) => ({ ...locatorOf(map, file)(line, column), file }), 'script');
+  const inFile = locatorOf(sourceMap === null ? null : new SourceMap(JSON.parse(sourceMap)), file);
+  // The file may itself be the output of the user's build. A program may also have written it to its disk.
+  const inSource = sourceLocatorOf(existsSync(file) ? readFileSync(file, 'utf8') : '', file);
+  const isAvailable = new Map<string, boolean>();
+  const locate: Locate = (line, column) => {
+    const loaded = { ...inFile(line, column), file };
+    const source = inSource(loaded.line, loaded.column);
+    if (!isAvailable.has(source.file)) isAvailable.set(source.file, existsSync(source.file));
+    return isAvailable.get(source.file) ? source : loaded;
+  };
+  return instrumented(code, locate, 'script');
 }
 
 /** Bundled targets are in one directory; everything outside this package is the user's. */
@@ -48,27 +58,5 @@ function isOfTarget(url: string): boolean {
 /** The source directory of a module, with a trailing separator. */
 export function sourceDirectoryOf(file: string): string {
   const code = /\.js$/.test(file) ? readFileSync(file, 'utf8') : '';
-  return path.dirname(locator(code, file)(code.split('\n').length, 0).file) + path.sep;
-}
-
-function locator(code: string, file: string): Locate {
-  return locatorOf(sourceMapOf(code, file), file);
-}
-
-function locatorOf(map: SourceMap | null, file: string): Locate {
-  return (line, column) => {
-    const entry = map?.findEntry(line - 1, column);
-    if (entry === undefined || !('originalSource' in entry)) return { file, line };
-    return { file: path.resolve(path.dirname(file), entry.originalSource), line: entry.originalLine + 1 };
-  };
-}
-
-function sourceMapOf(code: string, file: string): SourceMap | null {
-  const link = /\/\/# sourceMappingURL=(\S+)\s*$/.exec(code)?.[1];
-  if (link === undefined) return null;
-  const inline = /^data:[^,]*;base64,(.*)$/.exec(link)?.[1];
-  if (inline !== undefined) return new SourceMap(JSON.parse(Buffer.from(inline, 'base64').toString()));
-  // The published package has no source maps; its targets are located in the compiled code.
-  const mapFile = path.resolve(path.dirname(file), link);
-  return existsSync(mapFile) ? new SourceMap(JSON.parse(readFileSync(mapFile, 'utf8'))) : null;
+  return path.dirname(sourceLocatorOf(code, file)(code.split('\n').length, 0).file) + path.sep;
 }

@@ -6,6 +6,7 @@ import type { StackFrame } from '../../core/stack.ts';
 import { LinkedMap } from '../../runtimes/node/loader/source-maps.ts';
 import { displayPath } from '../../text/format.ts';
 import type { SourceFrame } from '../../views/steps.ts';
+import { lineMapOf, locatorOf } from './source-locator.ts';
 
 const CONTEXT_LINES = 6;
 /** A bundle may be a single line. */
@@ -19,7 +20,9 @@ export function sourceLocator(): (frame: StackFrame) => SourceFrame {
     const frame = mapToSource(compiled);
     const file = frame.file.startsWith('file:') ? fileURLToPath(frame.file) : frame.file;
     if (!maps.has(file)) maps.set(file, LinkedMap.of(file, linesOf(file).join('\n')));
-    return { ...frame, file, ...maps.get(file)?.locate(frame) };
+    const map = maps.get(file);
+    if (map !== undefined) return { ...frame, file, ...map.locate(frame) };
+    return { ...frame, ...locatorOf(lineMapOf(file), file)(frame.line, frame.column - 1) };
   };
   return (frame) => {
     const { file, line, name } = frame.file.startsWith('file:') ? authored(frame) : frame;

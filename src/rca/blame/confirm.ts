@@ -1,4 +1,5 @@
 /** Tries to refute the patches that fix the shrunk run, with the cheapest runs first. */
+import { addsError, removesOutcome } from './disabled-feature.ts';
 import { type Experiment, functionOf, type Outcome, type Patch, type Probe } from './experiment.ts';
 
 /** A run with its outcome without a patch. */
@@ -131,7 +132,7 @@ function spares(outcome: Outcome, calm: Outcome, sample: Sample): boolean {
   const [after, before] = [outcome.observed, calm.observed];
   if (after === undefined || before === undefined || !outcome.isClean) return false;
   const kept = sample === 'seeds' ? RESPONSES_KEPT : RESPONSES_KEPT_IN_VARIANTS;
-  if (outcome.responses < kept * calm.responses) return false;
+  if (outcome.responses < kept * calm.responses || addsError({ plain: calm, patched: outcome })) return false;
   if (sample === 'variants') return after.results >= kept * before.results;
   return calm.isClean ? after.hash === before.hash : after.results >= RESULTS_KEPT * before.results;
 }
@@ -166,7 +167,8 @@ async function confirm(
     return isRefuted;
   });
   if (!isDone) return 'no-time';
-  if (isRefuted) return 'refuted';
+  if (isRefuted || removesOutcome(outcomes.map((each, i) => ({ plain: ordered[i]!, patched: each }))))
+    return 'refuted';
   return { ...patch, responses, lostBranches: lost.length, harm: harmOf(common, outcomes, seeds) };
 }
 

@@ -18,7 +18,12 @@ export interface ProbeSite {
   /** The code, truncated. */
   readonly text: string;
   /** The outermost function around it: a callback counts as the function that it is written in. */
-  readonly within: { readonly name: string; readonly file: string; readonly line: number };
+  readonly within: {
+    readonly name: string;
+    readonly file: string;
+    readonly line: number;
+    readonly lastLine: number;
+  };
 }
 
 export function functionOf({ within }: Pick<ProbeSite, 'within'>): string {
@@ -65,6 +70,23 @@ export interface Experiment {
   readonly detail?: 'coverage' | 'patches';
 }
 
+/** The number of client operations of each kind. */
+export type OutcomeCounts = Readonly<Record<string, number>>;
+
+/** What the clients saw. */
+export interface ClientResults {
+  /** A hash of all results. */
+  readonly hash: number;
+  /** The number and the size of the distinct results. */
+  readonly results: number;
+  readonly chars: number;
+  /** The operations that count as responses, by their function. */
+  readonly served: OutcomeCounts;
+  /** The other operations, by their error. */
+  readonly rejected: OutcomeCounts;
+  readonly indeterminate: OutcomeCounts;
+}
+
 export interface Outcome {
   /** It fails in the same way. */
   readonly fails: boolean;
@@ -76,10 +98,8 @@ export interface Outcome {
   readonly responses: number;
   /** Instrumented sites that it executed. */
   readonly steps: number;
-  /**
-   * With the coverage: a hash of all that the clients saw, and the number and size of its distinct results.
-   */
-  readonly observed?: { readonly hash: number; readonly results: number; readonly chars: number };
+  /** With the coverage. */
+  readonly observed?: ClientResults;
   readonly coverage?: Coverage;
   readonly patches?: readonly ApplicablePatch[];
 }

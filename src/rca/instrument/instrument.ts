@@ -5,8 +5,11 @@ import { clipped } from '../../core/wording.ts';
 import { functionOf, type ProbeSite } from '../blame/experiment.ts';
 import { HOOK, isAssertion, type Wrapping, wrappingsAt } from './sites.ts';
 
-/** Maps a position to the original source. */
-export type Locate = (line: number, column: number) => { readonly file: string; readonly line: number };
+/** Maps a position to the original source. Lines count from 1, and columns from 0. */
+export type Locate = (
+  line: number,
+  column: number,
+) => { readonly file: string; readonly line: number; readonly column: number };
 
 /** Holds the number of the module's first site. */
 const FIRST = '__firstSite';
@@ -45,10 +48,7 @@ export function instrumented(
     // Helpers that a compiler has added, such as `__toESM`.
     if (scope.within === undefined && scope.name.startsWith('__')) return;
     if (isFunction(node)) {
-      const within = scope.within ?? {
-        name: scope.name || '(anonymous)',
-        ...positionOf(scope.holder ?? node),
-      };
+      const within = scope.within ?? enclosingFunction(scope.name, scope.holder ?? node, node, locate);
       scope = { ...scope, within, fn: node };
     }
     for (const wrapping of scope.fn === undefined ? [] : wrappingsAt(node, scope.fn)) {
@@ -72,6 +72,13 @@ export function instrumented(
   const head = `var ${FIRST}=${HOOK}.add("${hashString(list)}",()=>${list});`;
   const isStrict = program.body.some((each) => 'directive' in each && each.directive === 'use strict');
   return `${isStrict ? '"use strict";' : ''}${head}${wrapped(code, wrappings).replace(/^#!/, '//')}`;
+}
+
+/** `holder` has the name of the function, and so its header. */
+function enclosingFunction(name: string, holder: AnyNode, fn: Fn, locate: Locate): ProbeSite['within'] {
+  const { file, line } = locate(holder.loc!.start.line, holder.loc!.start.column);
+  const lastLine = locate(fn.loc!.end.line, fn.loc!.end.column - 1).line;
+  return { name: name || '(anonymous)', file, line, lastLine };
 }
 
 function shortened(code: string): string {

@@ -1,7 +1,8 @@
 /** Describes the suspect functions of a target with the evidence against each, or why there are none. */
 import { existsSync, readFileSync } from 'node:fs';
+import { clipped } from '../../core/wording.ts';
 import type { ConfirmedPatch } from '../../rca/blame/confirm.ts';
-import type { PatchKind } from '../../rca/blame/experiment.ts';
+import type { PatchKind, ProbeSite } from '../../rca/blame/experiment.ts';
 import type { Blame } from '../../rca/blame.ts';
 import type { Cause, Suspect } from '../../views/report.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
@@ -10,7 +11,10 @@ import { CUTOFF_TEXTS } from '../shrink.ts';
 
 export const NO_SUSPECT = 'No suspect was identified.';
 
-const LINES_MAX = 12;
+/** A longer function is usually a factory or a module's whole body, of which one callback matters. */
+const LINES_MAX = 80;
+/** A bundle may be a single line. */
+const LINE_LENGTH_MAX = 200;
 const RUN_NAMES: Readonly<Record<Blame['sample'], string>> = { seeds: 'new seed', variants: 'variant' };
 
 const EFFECTS: Readonly<Record<PatchKind, string>> = {
@@ -36,7 +40,7 @@ export function suspectsOf(blame: Blame): Suspect[] {
       name,
       place: `${displayPath(file)}:${line}`,
       evidence: evidenceOf(patch, blame),
-      source: sourceAt(file, line),
+      ...excerptOf(patch.site),
     };
   });
 }
@@ -45,8 +49,7 @@ function evidenceOf({ site, kind, responses }: ConfirmedPatch, { seeds, sample }
   const change = `With \`${asWritten(site.text, site.within.file)}\` in line ${site.line} ${EFFECTS[kind]}`;
   const rates = `0/${seeds.runs} ${RUN_NAMES[sample]}s fail instead of ${seeds.failing}/${seeds.runs}`;
   const counts = `${grouped(responses[0])} responses with the patch, and ${grouped(responses[1])} without it`;
-  const served = `The system still serves: these runs get ${counts}.`;
-  return `${change}, the shrunk run passes, and ${rates}. ${served}`;
+  return `${change}, the shrunk run passes, and ${rates}. These runs get ${counts}.`;
 }
 
 /** The loader of simulated Node programs compiles each use of an import to `import_module.name`. */
@@ -101,14 +104,17 @@ export function suspectLines({ suspects = [], basis = '' }: Cause): string[] {
   return ['Suspect functions:', ...lines, basis];
 }
 
-/** The first lines of a function's source; none if the file is not available. */
-function sourceAt(file: string, line: number): string[] {
-  if (!existsSync(file)) return [];
-  const lines = readFileSync(file, 'utf8')
-    .split('\n')
-    .slice(line - 1);
-  const indent = /^\s*/.exec(lines[0] ?? '')![0];
-  const end = lines.findIndex((each, i) => i > 0 && each.startsWith(`${indent}}`));
-  const own = lines.slice(0, Math.min(LINES_MAX, end === -1 ? 1 : end + 1));
-  return own.map((each) => (each.startsWith(indent) ? each.slice(indent.length) : each));
+/** The function around the site, without its common indentation; no lines if the file is not available. */
+function excerptOf({ line, within }: ProbeSite): Pick<Suspect, 'source' | 'firstLine'> {
+  if (!existsSync(within.file)) return { source: [] };
+  const lastLine = Math.min(
+    Math.max(within.lastLine, line),
+    Math.max(within.line + LINES_MAX - 1, line + LINES_MAX / 2),
+  );
+  const firstLine = Math.max(within.line, lastLine - LINES_MAX + 1);
+  const lines = readFileSync(within.file, 'utf8')
+    .split(/\r?\n/)
+    .slice(firstLine - 1, lastLine);
+  const indent = Math.min(...lines.map((each) => each.search(/\S/)).filter((column) => column >= 0));
+  return { source: lines.map((each) => clipped(each.slice(indent), LINE_LENGTH_MAX)), firstLine };
 }
