@@ -13,6 +13,7 @@ export const FORMAT_VERSIONS = {
   explanation: 1,
   calls: 1,
   trials: 1,
+  search: 1,
   running: 2,
   /** Covers every file of a suite directory. */
   suite: 1,

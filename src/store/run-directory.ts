@@ -31,6 +31,7 @@ export const FILES = {
   shrunk: 'shrunk.json',
   schedule: 'schedule.yaml',
   trials: 'trials.jsonl',
+  search: 'search.json',
   explanation: 'explanation.json',
   explainedRun: 'explained-run.json',
   calls: 'calls.json',

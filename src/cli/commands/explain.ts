@@ -1,17 +1,20 @@
 /** `faultline explain`: prints the conclusion about a failing run as soon as it has one, and refines it. */
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
+import { BadInputError } from '../../core/errors.ts';
+import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import { withdrawalOf } from '../../engine/explain/original-cause.ts';
 import { causeOfStored } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
-import { canSimulate, type Search, searchSimulator } from '../../engine/explain/simulator-search.ts';
+import { canSimulate, searchSimulator } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
 import { suggestedDeployment } from '../../engine/transfer/needs.ts';
 import { readExplainedRun } from '../../store/explained-run.ts';
+import { removeSearchProgress } from '../../store/search-progress.ts';
 import { readRun } from '../../store/stored-run.ts';
 import {
   commandLine,
@@ -23,23 +26,36 @@ import {
   timelineLines,
 } from '../../text/explain/console.ts';
 import { mainFindingsOf } from '../../text/explain/explanation.ts';
+import { relatedFinding, searchJson, searchLines } from '../../text/explain/simulator-search.ts';
 import { suspectLines } from '../../text/explain/suspects.ts';
-import { displayPath, duration, labelled, plural } from '../../text/format.ts';
+import { labelled } from '../../text/format.ts';
 import { pipeLines } from '../../text/run.ts';
 import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../../text/shrink.ts';
 import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
+import type { Cutoff } from '../../views/shrinking.ts';
+import { closestRun, type SimulatorSearch } from '../../views/simulator-search.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { runsDirOf, shrinkRequestOf } from '../options/inputs.ts';
 import { resumeLine, SHRINK_NOTICE, withStartupSpent } from './shrink.ts';
 
-/** Of the budget of a real run, for finding its failure in the simulator. */
-const SEARCH_SHARE = 0.2;
+/**
+ * The budget that a search in the simulator asks for next: this multiple of the last one, and the time of
+ * this many seeds, since a failing seed must also be stored, recorded and shrunk.
+ */
+const NEXT_SEARCH_BUDGET = { factor: 2, seeds: 5 };
 const RECORDING_NOTICE =
   'The run has no recorded calls, such as SQL statements. Reruns now record them to find the cause.';
 const EARLIER_NOTICE = 'There was no time for a new conclusion. An earlier `explain` stored this one:';
-const NO_SEARCH: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
+const NO_SEARCH: SimulatorSearch = {
+  failures: [],
+  seeds: 0,
+  earlierSeeds: 0,
+  simulatedMs: 0,
+  seedMs: 0,
+  canResume: false,
+};
 
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
@@ -138,26 +154,51 @@ async function explainReal(
 
   let search = NO_SEARCH;
   if (!budget.isOver && (await canSimulate(scenario, context))) {
-    terminal.note('looking for the same failure in the simulator: same target, workload and kinds of faults');
-    search = await searchSimulator(
-      { scenario, failure, jobs, runsDir, budget, share: SEARCH_SHARE },
-      context,
+    terminal.note(
+      "looking for the same failure in the simulator: first with the run's faults, then with others",
     );
-    terminal.print(paragraph(searchLines(search, scenario.on)));
+    search = await searchSimulator({ stored, failure, jobs, runsDir, budget }, context);
+    terminal.print(searchLines(search, scenario.on));
   }
-  const real = { realRun: path.resolve(dir), realConclusion: own.conclusion, failure, search };
+  const real = {
+    realRun: path.resolve(dir),
+    realConclusion: own.conclusion,
+    failure,
+    search: searchJson(search),
+  };
   const outcomeOf = (json: object, around = cause.story.rows): CommandOutcome => ({
     exitCode: EXIT.invalid,
     json: { similar: [], ...json, ...real, around },
   });
-  if (search.found !== null) {
-    const simulatedRun = path.relative(realpathSync(dir), realpathSync(search.found));
-    const simulated = { ...request, stored: readRun(search.found) };
-    const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs, spentMs: 0 }, session);
+  const closest = closestRun(search);
+  if (closest !== undefined) {
+    const simulated = simulatedRequest(request, closest.run, closest.failure);
+    const rest = { ...simulated, budgetMs: budget.leftMs, spentMs: 0 };
+    const explained = await explainSimulated(rest, session).catch((thrown: unknown) => {
+      // The code has changed since the search, so its results no longer hold.
+      if (thrown instanceof BadInputError && thrown.code === 'does-not-fail') removeSearchProgress(dir);
+      throw thrown;
+    });
     const { conclusion: simulatedConclusion } = explained.cause;
-    await storeCause(stored, { ...cause, simulatedRun, simulatedConclusion }, context, described);
+    const simulatedRun = path.relative(realpathSync(dir), realpathSync(closest.run));
+    const added =
+      closest.match === 'same'
+        ? { simulatedRun, simulatedConclusion }
+        : { findings: [...new Set([...cause.findings, relatedFinding(closest, simulatedConclusion)])] };
+    await storeCause(stored, { ...cause, ...added }, context, described);
     terminal.print(closingLines({ ...explained, report }, simulated));
     return outcomeOf(jsonOf(explained, simulated));
+  }
+  if (search.canResume && search.rerunObstacle !== undefined) {
+    const cutoff = cutoffOf(context);
+    terminal.print([
+      ...paragraph([`The run was not repeated on ${scenario.on}: ${search.rerunObstacle}`]),
+      ...cutoffLines(cutoff),
+      resumeSearchLine(request, search, cutoff),
+      ...pipeLines(scenario),
+      reportLine(report),
+    ]);
+    return outcomeOf(jsonOf({ cause, report, cutoff }, request));
   }
   const obstacle = cause.steps === undefined ? undefined : await rerunObstacle(scenario, context);
   if (obstacle !== undefined) {
@@ -194,14 +235,21 @@ async function explainReal(
   );
 }
 
-function searchLines({ found, seeds, simulatedMs, otherFailures }: Search, deployment: string): string[] {
-  if (found !== null)
-    return [
-      `The text above describes the run on ${deployment}. The text below describes a simulated run with the same anomaly, ` +
-        `which may have a different cause: ${displayPath(found)}`,
-    ];
-  if (seeds === 0) return [];
-  const tried = `${plural(seeds, 'simulated run')} (${duration(simulatedMs)} of simulated time)`;
-  const other = otherFailures.slice(0, 1).map((reason) => `The simulator found another failure: ${reason}`);
-  return [`None of ${tried} fails in this way.`, ...other];
+/** The request names the anomaly only if the simulated run has a more severe one. */
+function simulatedRequest(request: ShrinkRequest, dir: string, failure: Failure): ShrinkRequest {
+  const stored = readRun(dir);
+  return { ...request, stored, anomaly: isSameType(failureOf(stored), failure) ? undefined : failure.type };
+}
+
+/** The search resumes, so its next budget depends on the cost of a simulated seed, and not of a real rerun. */
+function resumeSearchLine(
+  { stored, anomaly, budgetMs }: ShrinkRequest,
+  { seedMs }: SimulatorSearch,
+  cutoff: Cutoff,
+): string {
+  const nextMs = Math.max(NEXT_SEARCH_BUDGET.factor * budgetMs, NEXT_SEARCH_BUDGET.seeds * seedMs);
+  return commandLine('explain', stored.dir, [
+    ...(anomaly === undefined ? [] : ['--anomaly', anomaly]),
+    ...(cutoff === 'budget' ? ['--budget', `${Math.ceil(nextMs / 1000)}s`] : []),
+  ]);
 }

@@ -1,0 +1,101 @@
+/** `explain` of a real run searches the simulator: where it starts, how long it searches, and what it keeps. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { InProcessUser } from './in-process.ts';
+import { FORGETFUL } from './modules.ts';
+import { withoutSuspects } from './without-suspects.ts';
+
+const user = new InProcessUser({
+  'forgetful.ts': FORGETFUL,
+  'copy.ts': FORGETFUL,
+  'correct.ts': readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8'),
+});
+/** Each seed takes a second of the budget. */
+const jobMs = 1000;
+
+beforeEach(withoutSuspects);
+
+const jsonIn = (run, file) => JSON.parse(user.read(run, file));
+const relative = (run) => `runs/${path.basename(run)}`;
+const unwrapped = (text) => text.replace(/\s+/g, ' ');
+
+function edit(run, file, change) {
+  user.write(`${run}/${file}`, JSON.stringify(change(jsonIn(run, file))));
+}
+
+/** A simulated run that claims to be a real one, and to have taken longer than any budget here. */
+async function realRun({ options = '', target = './forgetful.ts', check = (result) => result } = {}) {
+  const test = `test ./forgetful.ts -t 2 --recovery 1 --rate 20 --seed 7 --no-report ${options}`;
+  const run = relative((await user.runJson(test)).run);
+  edit(run, 'scenario.json', (scenario) => ({ ...scenario, target, on: 'local' }));
+  edit(run, 'result.json', (result) => ({
+    ...result,
+    wallMs: 90_000,
+    results: result.results.map((each) => (each.valid === false ? check(each) : each)),
+  }));
+  return run;
+}
+
+async function explain(run, budgetS) {
+  return JSON.parse((await user.runHere(`explain ${run} --budget ${budgetS} --json`, { jobMs })).stdout);
+}
+
+it("starts from the run's own faults, and reuses the run that it has found", async () => {
+  const run = await realRun({ options: '--nemesis kill --nemesis-interval 0.5' });
+  const { search } = await explain('latest', 4);
+  expect(search).toMatchObject({ seeds: 1, related: null, otherFailures: [] });
+  const found = jsonIn(relative(search.found), 'result.json');
+  const startsS = ({ faults }) => faults.map(({ atMs }) => expect.closeTo(atMs / 1000, 0));
+  const { schedule, rate } = jsonIn(relative(search.found), 'scenario.json');
+  expect(schedule.faults).not.toEqual([]);
+  expect([schedule.faults.map(({ atS }) => atS), rate]).toEqual([startsS(jsonIn(run, 'result.json')), 20]);
+
+  const runs = user.runs();
+  expect(await explain('latest', 4)).toMatchObject({ realRun: expect.stringContaining(run), search });
+  expect(user.runs()).toEqual(runs);
+  const reproduced = await user.runJson(found.reproduce.replace(/^.*? test /, 'test --no-report '));
+  expect(reproduced.traceHash).toBe(found.traceHash);
+});
+
+it('uses the budget if no rerun fits, resumes, and advises a budget that suits the simulator', async () => {
+  const run = await realRun({ target: './correct.ts' });
+  const { stdout } = await user.runHere(`explain ${run} --budget 5`, { jobMs });
+  expect(unwrapped(stdout)).toMatch(/None of 4 simulated runs .* a rerun takes about 90.0 s/);
+  expect(stdout).toContain(`explain ${run} --budget 10s\n`);
+  expect((await explain(run, 3)).search).toMatchObject({ found: null, seeds: 6 });
+});
+
+it('stores a failure of another checker once, and prints its command', async () => {
+  const run = await realRun({ check: (result) => ({ ...result, checker: 'set' }) });
+  const runs = user.runs();
+  const { stdout } = await user.runHere(`explain ${run} --budget 4`, { jobMs });
+  const added = user.runs().filter((name) => !runs.includes(name));
+  expect(added).toHaveLength(1);
+  expect(unwrapped(stdout)).toContain('The simulator found another failure, nonlinearizable (linearizable)');
+  expect(stdout).toContain(`faultline explain runs/${added[0]}\n`);
+  expect(jsonIn(run, 'explanation.json').simulatedRun).toBeUndefined();
+});
+
+it('explains another anomaly of the same checker if it finds nothing closer, and says so', async () => {
+  const check = (result) => ({
+    ...result,
+    anomalies: result.anomalies.map((each) => ({ ...each, type: 'other-type' })),
+  });
+  const run = await realRun({ check });
+  const { stdout } = await user.runHere(`explain ${run} --budget 10`, { jobMs });
+  expect(unwrapped(stdout)).toMatch(
+    /None of 3 simulated .* with another anomaly of the checker linearizable, nonlinearizable, .* Shrunk to/,
+  );
+  expect(jsonIn(run, 'explanation.json').findings.at(-1)).toContain('another anomaly of the same checker');
+  expect(user.read(run, 'report.html')).not.toContain('with the same anomaly');
+});
+
+it('does not load the code of another run that its stored progress names', async () => {
+  const run = await realRun();
+  await explain(run, 3);
+  const foreign = (await user.runJson('test ./copy.ts -t 1 --rate 20 --seed 1 --no-report')).run;
+  edit(run, 'search.json', (progress) => ({ ...progress, runs: [path.basename(foreign)] }));
+  const { search } = await explain(run, 3);
+  expect(jsonIn(relative(search.found), 'scenario.json').target).toBe('./forgetful.ts');
+});
