@@ -7,7 +7,7 @@ const TIMEOUT_MS = 1_200_000;
 const NO_HURRY = '--budget 3600';
 
 interface Explained {
-  readonly counterfactuals: readonly { readonly without: { readonly futures: number } }[];
+  readonly counterfactuals: readonly object[];
   readonly suspects: readonly { readonly name: string; readonly evidence: string }[];
   readonly basis: string;
   readonly curve: readonly object[];
@@ -35,10 +35,9 @@ describe('the counterfactuals of a stale read', () => {
     explained = (await user.runJson(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);
 
-  it('are measured for each fault, and over time', () => {
+  it('are measured over time, but not for the faults that shrinking has proved necessary', () => {
     const { counterfactuals, curve, decided } = explained;
-    expect(counterfactuals.length).toBeGreaterThan(0);
-    for (const { without } of counterfactuals) expect(without.futures).toBe(30);
+    expect(counterfactuals).toEqual([]);
     // With its whole prefix, the run is identical to the failing one.
     expect(curve.at(-1)).toMatchObject({ failing: 30, futures: 30 });
     expect(decided!.toMs).toBeGreaterThan(decided!.fromMs);

@@ -27,8 +27,6 @@ const CONTRACT_FIELDS = [
   'consistencyModels',
   'invariants',
   'recoverWithinS',
-  'resources',
-  'learning',
   'opsPerKey',
   'keyCount',
   'keyDist',
