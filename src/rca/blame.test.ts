@@ -35,7 +35,7 @@ function responsesOf(name, { plan, load }) {
  * or with a feature. `blind` falsifies the responses. `shift` changes the timing, which makes the shrunk run
  * pass and every seed a new draw. Those named `client-` are in a client: `client-fix` corrects results,
  * also in runs that pass, `client-drop` leaves results out, and `client-reshape` replaces a return value.
- * `admit-all` ends the rejections that runs with faults have, and `garble` makes a few requests fail in any run.
+ * `admit-all` ends the rejections that runs with faults have, and `garble` adds errors to every run.
  */
 function localize(names: readonly string[], { failureRate = 0.5, runsMax = Infinity, variants = [] } = {}) {
   const outcomeOf = ({ run, patch }: Experiment): Outcome => {

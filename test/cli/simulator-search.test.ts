@@ -1,4 +1,4 @@
-/** `explain` of a real run searches the simulator: where it starts, how long it searches, and what it keeps. */
+/** `explain` of a real run searches the simulator: where it starts, when it ends, and what it keeps. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
@@ -6,10 +6,13 @@ import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
 import { withoutSuspects } from './without-suspects.ts';
 
+const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
 const user = new InProcessUser({
   'forgetful.ts': FORGETFUL,
   'copy.ts': FORGETFUL,
-  'correct.ts': readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8'),
+  'correct.ts': CORRECT,
+  // It loses all its registers in every restart.
+  'volatile.ts': CORRECT.replace('disk.read(FILE', "disk.read('missing'"),
 });
 /** Each seed takes a second of the budget. */
 const jobMs = 1000;
@@ -25,10 +28,10 @@ function edit(run, file, change) {
 }
 
 /** A simulated run that claims to be a real one, and to have taken longer than any budget here. */
-async function realRun({ options = '', target = './forgetful.ts', check = (result) => result } = {}) {
-  const test = `test ./forgetful.ts -t 2 --recovery 1 --rate 20 --seed 7 --no-report ${options}`;
+async function realRun({ options = './forgetful.ts -t 2', claims = {}, check = (result) => result } = {}) {
+  const test = `test ${options} --recovery 1 --rate 20 --seed 7 --no-report`;
   const run = relative((await user.runJson(test)).run);
-  edit(run, 'scenario.json', (scenario) => ({ ...scenario, target, on: 'local' }));
+  edit(run, 'scenario.json', (scenario) => ({ ...scenario, ...claims, on: 'local' }));
   edit(run, 'result.json', (result) => ({
     ...result,
     wallMs: 90_000,
@@ -42,7 +45,7 @@ async function explain(run, budgetS) {
 }
 
 it("starts from the run's own faults, and reuses the run that it has found", async () => {
-  const run = await realRun({ options: '--nemesis kill --nemesis-interval 0.5' });
+  const run = await realRun({ options: './forgetful.ts -t 2 --nemesis kill --nemesis-interval 0.5' });
   const { search } = await explain('latest', 4);
   expect(search).toMatchObject({ seeds: 1, related: null, otherFailures: [] });
   const found = jsonIn(relative(search.found), 'result.json');
@@ -58,8 +61,18 @@ it("starts from the run's own faults, and reuses the run that it has found", asy
   expect(reproduced.traceHash).toBe(found.traceHash);
 });
 
+it('starts from the failing round of a run with rounds', async () => {
+  const round = (nemesis) => `- { nemesis: ${nemesis}, nemesis-interval: 0.2, time-limit: 10 }\n`;
+  user.write('rounds.yaml', round('pause') + round('kill'));
+  const run = await realRun({ options: './volatile.ts --rounds rounds.yaml --op-timeout 0.1' });
+  expect(jsonIn(run, 'scenario.json').nemeses).toEqual(['pause', 'kill']);
+  const { search } = await explain(run, 3);
+  const { nemeses, rounds, schedule } = jsonIn(relative(search.found), 'scenario.json');
+  expect([nemeses, rounds, schedule.faults.length > 0]).toEqual([['kill'], undefined, true]);
+});
+
 it('uses the budget if no rerun fits, resumes, and advises a budget that suits the simulator', async () => {
-  const run = await realRun({ target: './correct.ts' });
+  const run = await realRun({ claims: { target: './correct.ts' } });
   const { stdout } = await user.runHere(`explain ${run} --budget 5`, { jobMs });
   expect(unwrapped(stdout)).toMatch(/None of 4 simulated runs .* a rerun takes about 90.0 s/);
   expect(stdout).toContain(`explain ${run} --budget 10s\n`);

@@ -241,7 +241,7 @@ function simulatedRequest(request: ShrinkRequest, dir: string, failure: Failure)
   return { ...request, stored, anomaly: isSameType(failureOf(stored), failure) ? undefined : failure.type };
 }
 
-/** The search resumes, so its next budget depends on the cost of a simulated seed, and not of a real rerun. */
+/** The search resumes, so its next budget depends on the cost of a seed, and not of a real rerun. */
 function resumeSearchLine(
   { stored, anomaly, budgetMs }: ShrinkRequest,
   { seedMs }: SimulatorSearch,

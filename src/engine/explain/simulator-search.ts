@@ -234,7 +234,7 @@ class Searcher {
     return true;
   }
 
-  /** Undefined if the run is gone. The progress may come from anywhere, so its runs may load no other code. */
+  /** Undefined if the run is gone. The progress is untrusted, so its runs may load no other code. */
   #earlierFailure(dir: string): MetFailure | undefined {
     if (!existsSync(path.join(dir, FILES.result))) return undefined;
     const [scenario, result] = [readScenario(dir), readResult(dir)!];

@@ -4,7 +4,8 @@
  *
  * For example, a server leaks the slots of its admission control until it rejects everything. A patch that
  * admits every request ends that failure, loses no response, and skips hardly any code. But the passing seeds
- * reject hundreds of requests without the patch and a handful with it, so the patch has removed the admission control.
+ * reject hundreds of requests without the patch and a handful with it, so the patch has removed the
+ * admission control.
  */
 import type { Outcome, OutcomeCounts } from './experiment.ts';
 

@@ -20,7 +20,7 @@ it("quotes a default import by the source's name for it, and compares the respon
   expect(suspectsOf(blame)[0].evidence).toContain('98 responses with the patch, and 100 without it');
 });
 
-/** The suspect for the condition `isLast`, in a program that the user's build has compiled from these lines. */
+/** The suspect for the condition `isLast`, in a program that was compiled from these lines. */
 function suspectIn(lines) {
   const dir = mkdtempSync(path.join(tmpdir(), 'faultline-suspect-'));
   onTestFinished(() => rmSync(dir, { recursive: true }));
