@@ -203,7 +203,7 @@ class Investigation {
     return budget.isOver ? boundMs : Math.min(boundMs, rounds * (leftMs - budget.leftMs));
   }
 
-  #counterfactuals({ smallest, pairs }: Shrinking, budget: TimeBudget): Promise<Explanation> {
+  #counterfactuals({ smallest, pairs, isMinimal }: Shrinking, budget: TimeBudget): Promise<Explanation> {
     const { pool, tracker } = this.#session;
     const replay = this.#replay;
     tracker.phase('testing what the failure depends on');
@@ -212,6 +212,7 @@ class Investigation {
     const messages = isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages;
     return explanationOf({
       reproduction: smallest,
+      isMinimal,
       pairs,
       trials: pool,
       replay,

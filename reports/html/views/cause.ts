@@ -30,10 +30,10 @@ export function causeOf(cause: Cause) {
     leftOutOfAll: story.leftOutOfAll ? countText(story.leftOutOfAll) : null,
     hasExperiments: findings.length > 0 || cause.curve.length > 0,
     findings: findings.map((each) => clip(each, LENGTH_MAX)),
-    suspects: suspects.map(({ source, evidence, ...described }) => ({
+    suspects: suspects.map(({ source, firstLine, evidence, ...described }) => ({
       ...described,
       evidence: piecesOf(evidence),
-      source: source.join('\n'),
+      source: numberedLines(source, firstLine).join('\n'),
     })),
     basis,
     curve: curveOf(cause),
@@ -58,4 +58,11 @@ function violationOf({ firstViolation = null }: Cause) {
 /** Text between backticks is code. */
 function piecesOf(sentences: string) {
   return sentences.split('`').map((text, i) => ({ text, isCode: i % 2 === 1 }));
+}
+
+/** An explanation of an earlier release has no line numbers. */
+function numberedLines(lines: readonly string[], firstLine: number | undefined): readonly string[] {
+  if (firstLine === undefined) return lines;
+  const width = String(firstLine + lines.length - 1).length;
+  return lines.map((line, i) => `${String(firstLine + i).padStart(width)}  ${line}`);
 }

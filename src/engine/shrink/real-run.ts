@@ -1,14 +1,11 @@
 /** Shrinks a run on a real deployment to a fault schedule, and measures how often that reproduces it. */
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
-import { loadMsOf } from '../../core/scenario.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
-import { hadEffect, type Schedule, scheduleOfRun } from '../../rca/schedule/schedule.ts';
-import { scheduledRounds } from '../../rca/schedule/scheduled-rounds.ts';
+import { hadEffect, type Schedule } from '../../rca/schedule/schedule.ts';
 import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';
-import { periodOf } from '../../rca/timeline.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { nemesisFor } from '../../run/scheduled-faults.ts';
 import { anomaliesLike } from '../../run/trial.ts';
@@ -18,7 +15,7 @@ import { displayPath, duration } from '../../text/format.ts';
 import { type ScheduleShrinking, scheduleSizeText, scheduleYaml } from '../../text/shrink-schedule.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { type Context, inSeries } from '../context.ts';
-import { nemesesOf } from '../recheck.ts';
+import { realSchedules } from '../real-schedules.ts';
 import { failureOf, type ShrinkRequest } from '../shrink.ts';
 import { cutoffOf, TimeBudget } from '../time-budget.ts';
 import { hasLeader } from './has-leader.ts';
@@ -48,22 +45,13 @@ async function shrinkByReruns(
   runsDir: string,
   context: Context,
 ): Promise<RealShrinking> {
-  const { scenario, history, dir } = stored;
+  const { scenario, dir } = stored;
   const failure = failureOf(stored, anomaly);
-  const { faults, results, wallMs, evidence } = stored.result!;
-  const nemeses = await nemesesOf(scenario, context.catalog);
-  const original = scheduleOfRun({ scenario, history, faults }, nemeses);
+  const { faults, results } = stored.result!;
+  const { nemeses, whole, parts, rerunMs } = await realSchedules(stored, failure, context.catalog);
+  const { original } = whole;
   const ineffectiveCount = scenario.schedule ? 0 : faults.filter((fault) => !hadEffect(fault)).length;
   const found = anomaliesLike(failure, results)[0]!;
-  const { fromMs, untilMs } = periodOf(history, found);
-  const whole = {
-    original,
-    witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
-    loadS: loadMsOf(scenario) / 1000,
-  };
-  const parts = scheduledRounds(whole, { scenario, history, spans: evidence?.rounds ?? [] }, found);
-  const savedMs = 1000 * (original.timeLimitS - (parts[0]?.original ?? original).timeLimitS);
-  const rerunMs = wallMs - savedMs;
   if (rerunMs > budgetMs - spentMs) {
     const message = `one rerun of ${displayPath(dir)} takes about ${duration(rerunMs)}; give it more with --budget`;
     throw new BadInputError('no-time', message);
