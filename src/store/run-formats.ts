@@ -460,12 +460,49 @@ const runSteps = v.object({
   limits: v.optional(strings),
 });
 
+/** The picture subtracts and prints these times, so they must be far from overflowing. */
+const copyMs = inRange({ min: -1e13, max: 1e13, isInteger: false });
+const COPY_PERIOD = { fromMs: copyMs, untilMs: v.nullable(copyMs) };
+
+const copies = v.object({
+  op: number,
+  write: string,
+  fromMs: copyMs,
+  untilMs: copyMs,
+  lanes: v.array(
+    v.object({
+      node: string,
+      held: v.array(
+        v.object({
+          ...COPY_PERIOD,
+          state: v.picklist(['memory', 'written', 'durable'], 'the state of a copy'),
+          file: v.optional(string),
+        }),
+      ),
+      leader: v.array(v.object(COPY_PERIOD)),
+      down: v.array(v.object(COPY_PERIOD)),
+    }),
+  ),
+  transfers: v.array(v.object({ from: string, to: string, sentMs: copyMs, receivedMs: v.nullable(copyMs) })),
+  marks: v.array(
+    v.object({
+      kind: v.picklist(['acknowledged', 'rejected', 'returned', 'bad-read', 'lost'], 'a kind of mark'),
+      node: string,
+      atMs: copyMs,
+      text: string,
+    }),
+  ),
+  faults: v.array(v.object({ ...COPY_PERIOD, name: string, nodes: strings })),
+});
+
 const explanation = v.object({
   conclusion: v.optional(strings),
   simulatedRun: v.optional(string),
   diagnosis: v.optional(v.looseObject({ stage: v.string(), defect: v.string() })),
   originalConclusion: v.optional(strings),
   simulatedConclusion: v.optional(strings),
+  copies: v.optional(copies),
+  simulatedCopies: v.optional(copies),
   anomaly: v.optional(string),
   steps: v.optional(runSteps),
   summary: string,

@@ -11,6 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { SAMPLE_COPIES } from '../../reports/testing/sample-copies.ts';
 import { storedSample } from '../serve/testing/stored-sample.ts';
 import { readContained, writeContained } from './contained-file.ts';
 import { readPlan, readRun } from './stored-run.ts';
@@ -79,6 +80,28 @@ test.each([
 ])('a damaged %s is rejected (%#)', (name, fields, reason) => {
   edit(name, fields);
   expect(readAll).toThrow(error('malformed-run', `${path.join(dir, name)} is damaged: ${reason}`));
+});
+
+describe('the copies of an explanation', () => {
+  const cause = { summary: '', findings: [], curve: [], story: { lanes: [], leftOut: 0, rows: [] } };
+  const copies = SAMPLE_COPIES.unsynced;
+
+  test('are read as they were written', () => {
+    edit('explanation.json', { ...cause, copies, simulatedCopies: copies });
+    expect(readRun(dir).cause).toEqual({ ...cause, copies, simulatedCopies: copies });
+  });
+
+  test.each([
+    [{ lanes: 'n1' }, 'lanes must be a list'],
+    [{ fromMs: Number.NaN }, 'fromMs must be a number'],
+    [{ untilMs: 1e308 }, 'untilMs must be a number from'],
+    [{ marks: [{ ...copies.marks[0], kind: '" onload="' }] }, 'marks[0].kind must be a kind of mark'],
+  ])('are rejected if they are damaged (%#)', (fields, reason) => {
+    for (const name of ['copies', 'simulatedCopies']) {
+      edit('explanation.json', { ...cause, copies, [name]: { ...copies, ...fields } });
+      expect(readAll).toThrow(error('malformed-run', `is damaged: ${name}.${reason}`));
+    }
+  });
 });
 
 describe('links', () => {

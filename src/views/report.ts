@@ -49,6 +49,8 @@ export interface Cause {
   readonly simulatedRun?: string;
   /** For a real run: the conclusion of that simulated run. */
   readonly simulatedConclusion?: readonly string[];
+  /** For a real run: the copies in that simulated run. */
+  readonly simulatedCopies?: Copies;
   /** The run itself has recorded this cause, and `explain` has not been run. */
   readonly isPreliminary?: true;
   /** The size of the shrunk run. */
