@@ -56,13 +56,18 @@ export class Axis {
     for (const moment of moments) {
       if (moment.ms === null) continue;
       const [x, text] = [this.x(moment), momentText(moment.ms)];
-      const halfPx = Math.ceil((text.length * TICK_CHAR_PX) / 2);
+      const halfPx = halfWidthOf(text);
       const textX = Math.min(Math.max(x, halfPx), this.#rightPx - halfPx);
-      if (ticks.every((tick) => tick.text !== text && Math.abs(tick.textX - textX) > 2 * halfPx + GAP_PX / 2))
+      const roomPx = (tick: Tick) => halfPx + halfWidthOf(tick.text) + GAP_PX / 2;
+      if (ticks.every((tick) => tick.text !== text && Math.abs(tick.textX - textX) > roomPx(tick)))
         ticks.push({ x, textX, text });
     }
     return ticks;
   }
+}
+
+function halfWidthOf(tickText: string): number {
+  return Math.ceil((tickText.length * TICK_CHAR_PX) / 2);
 }
 
 /** Short spans are widened first, because that also widens the spans around them. */

@@ -1,5 +1,6 @@
 /** Why the run failed: the smallest run that does, what it needs, and when it was decided. */
 import type { Cause } from '../../../src/index.ts';
+import { copiesView } from '../copies/view.ts';
 import { clip, commandPieces, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
 import { keyStepsView } from './key-steps.ts';
@@ -21,6 +22,8 @@ export function causeOf(cause: Cause) {
     simulatedReport: cause.simulatedRun === undefined ? null : reportUrlOf(cause.simulatedRun),
     originalConclusion: (cause.originalConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
     simulatedConclusion: (cause.simulatedConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
+    copies: cause.copies === undefined ? null : copiesView(cause.copies),
+    simulatedCopies: cause.simulatedCopies === undefined ? null : copiesView(cause.simulatedCopies),
     passingRun: cause.twin?.sentences ?? [],
     firstViolation: violationOf(cause),
     reproduce: cause.reproduce === undefined ? null : commandPieces(cause.reproduce),
