@@ -6,6 +6,7 @@ import type { Cause, DiagramRow } from '../../views/report.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
 import { displayPath, labelled, plural } from '../format.ts';
+import { copiesLines } from './copies.ts';
 import { rowLines } from './explanation.ts';
 import { violationLines } from './first-violation.ts';
 import { runStepLines } from './steps.ts';
@@ -25,6 +26,7 @@ export function conclusionLines(given: Explained['cause']): string[] {
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
     ...paragraph(conclusion),
+    ...paragraph(cause.copies === undefined ? [] : copiesLines(cause.copies)),
     ...otherCauseLines(cause.originalConclusion),
     ...paragraph([
       ...violationLines(firstViolation ?? null, conclusion),
