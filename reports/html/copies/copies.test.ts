@@ -96,7 +96,9 @@ describe('the picture', () => {
       },
       {
         name: 'n1',
-        text: 'message from n3 not received at 0.502 s; leader from 1.200 s; bad read: "read" returned 3 at 1.900 s; never received the value',
+        text:
+          'message from n3 not received at 0.502 s; leader from 1.200 s; ' +
+          'bad read: "read" returned 3 at 1.900 s; never received the value',
       },
     ]);
   });
@@ -150,6 +152,15 @@ describe('the page', () => {
       /It was lost\.<\/p>(\s|<\/div>)*<figure class="copies">\s*<h2>Where each/,
     );
     expect(await headerOf({})).not.toContain('<figure');
+  });
+
+  it('keeps the picture with a conclusion that the section Cause has', async () => {
+    const anomalies = [{ type: 'synced', message: 'n1 has not synced', ops: [], origin: 'node' }];
+    const results = [{ checker: 'invariants', valid: false, summary: '', anomalies }];
+    const explained = { history: run.history, logs: [], faults: [], results };
+    const page = await html.render({ ...run, explained, cause: { ...cause, copies: unsynced } });
+    expect(page.split('<figure class="copies">')).toHaveLength(2);
+    expect(page).toMatch(/id="cause">.*It was lost\. <\/p>\s*<figure class="copies">/s);
   });
 
   it('marks the picture of a simulated run', async () => {
