@@ -51,7 +51,7 @@ export const SAMPLE_COPIES = {
     ],
     faults: [
       { name: 'partition', nodes: ['n1'], ...during(400, 900) },
-      { name: 'power', nodes: ['n2', 'n3'], ...during(547, 1000) },
+      { name: 'power failure', nodes: ['n2', 'n3'], ...during(547, 1000) },
     ],
   },
   isolatedLeader: {
@@ -93,7 +93,7 @@ export const SAMPLE_COPIES = {
       { kind: 'returned', node: 'n2', atMs: 712, text: '"read" returned 17' },
       { kind: 'bad-read', node: 'n5', atMs: 730, text: '"read" returned 3' },
     ],
-    faults: [{ name: 'delay', nodes: ['n5'], ...during(600) }],
+    faults: [{ name: 'network delay', nodes: ['n5'], ...during(600) }],
   },
   ignoredFile: {
     ...write,

@@ -47,7 +47,7 @@ export interface CopyMark {
 }
 
 export interface CopyFault extends CopyPeriod {
-  /** Such as `partition` or `power`. */
+  /** A noun, such as `partition` or `power failure`. */
   readonly name: string;
   readonly nodes: readonly string[];
 }

@@ -92,7 +92,7 @@ describe('the picture', () => {
     expect(copiesView(unsynced).alternative.slice(0, 2)).toEqual([
       {
         name: 'Faults',
-        text: 'partition of n1 from 0.400 s to 0.900 s; power failure on n2, n3 from 0.547 s to 1.000 s',
+        text: 'partition: n1 from 0.400 s to 0.900 s; power failure: n2, n3 from 0.547 s to 1.000 s',
       },
       {
         name: 'n1',

@@ -10,9 +10,10 @@ import {
 import { clip, momentText, naturalOrder, opText, plainText, plural } from '../format.ts';
 import { opReference } from '../operations.ts';
 import { faultText, othersText } from '../views/active-faults.ts';
+import { nodesText } from '../views/bands.ts';
 import type { Window } from '../views/window.ts';
 import { END, type Moment } from './axis.ts';
-import { chooseFaults, faultCaption } from './faults.ts';
+import { chooseFaults } from './faults.ts';
 import { type Drawing, type Lane, layOut, type Screen, type Span } from './layout.ts';
 import type { Linearization, Mark, Scene } from './scene.ts';
 
@@ -35,6 +36,8 @@ const SCREENS: readonly Screen[] = [
   { name: 'desktop', widthPx: 900 },
   { name: 'phone', widthPx: 340 },
 ];
+/** These kinds of faults say what happened. Others, such as `clock`, only name what was affected. */
+const NOUNS = ['kill', 'partition', 'pause', 'rollout'];
 const REQUEST_CHARS_MAX = 40;
 const OUTCOMES = { fail: 'failed', info: 'outcome unknown' } as const;
 
@@ -101,10 +104,14 @@ function faultSpan(fault: FaultRecord, events: readonly Moment[], lastMs: number
     // Faults take the upper half of the room after an event, and linearization points the lower half.
     return { order: previous + 0.5 + ms / (lastMs + 1) / 2, ms };
   };
-  const caption = faultCaption(faultTraits(fault).kind ?? nemesis, nodes);
+  const kind = faultTraits(fault).kind ?? nemesis;
+  const [name, preposition] = NOUNS.includes(kind)
+    ? [kind, 'of']
+    : [`${kind} ${kind === 'power' ? 'failure' : 'fault'}`, 'on'];
+  const of = nodes.length === 0 ? '' : ` ${preposition} ${nodesText(nodes)}`;
   return {
     ...{ kind: 'fault', op: null, tone: 'plain', note: '', tooltip: faultText(fault) },
-    text: `${caption} at ${momentText(atMs)}${effectCount > 0 ? '' : ' (no proven effect)'}`,
+    text: `${name}${of} at ${momentText(atMs)}${effectCount > 0 ? '' : ' (no proven effect)'}`,
     from: momentOf(atMs),
     until: untilMs === null || untilMs > lastMs ? END : momentOf(untilMs),
   };

@@ -1,12 +1,9 @@
-/** Chooses the few faults that a picture has room for, and names them. */
+/** Chooses the few faults that a picture has room for. */
 import type { FaultRecord } from '../../../src/index.ts';
 import { momentText } from '../format.ts';
-import { nodesText } from '../views/bands.ts';
 import type { Window } from '../views/window.ts';
 
 const DRAWN_MAX = 4;
-/** These kinds of faults say what happened. Others, such as `clock`, only name what was affected. */
-const NOUNS = ['kill', 'partition', 'pause', 'rollout'];
 
 export interface ChosenFaults {
   /** In time order. Faults that differ only in their nodes are merged into one. */
@@ -38,14 +35,6 @@ export function chooseFaults(faults: readonly FaultRecord[], window: Window): Ch
     drawn: drawn.sort((a, b) => a.atMs - b.atMs),
     omittedCount: groups.flat().length - chosen.flat().length,
   };
-}
-
-/** `partition of n1`, `power failure on n2, n3` */
-export function faultCaption(kind: string, nodes: readonly string[]): string {
-  const [name, preposition] = NOUNS.includes(kind)
-    ? [kind, 'of']
-    : [`${kind} ${kind === 'power' ? 'failure' : 'fault'}`, 'on'];
-  return nodes.length === 0 ? name : `${name} ${preposition} ${nodesText(nodes)}`;
 }
 
 type Group = [FaultRecord, ...FaultRecord[]];
