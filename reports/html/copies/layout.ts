@@ -54,7 +54,7 @@ export function layOut(scene: Scene) {
     ms === null || ms > times.at(-1)! ? END : ms < times[0]! ? START : { order: times.indexOf(ms), ms };
   const items = lanes.flatMap((lane) => lane.items);
   const demands = items
-    .filter(({ track, kind, isLabelOptional }) => track !== undefined && kind !== 'fault' && !isLabelOptional)
+    .filter(({ track, isLabelOptional }) => track !== undefined && !isLabelOptional)
     .map(({ text, fromMs, untilMs }) => ({
       from: momentOf(fromMs),
       until: momentOf(untilMs),
