@@ -3,7 +3,6 @@
  * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
-import { isOtherCause } from '../rca/conclusion/mechanisms/mechanism.ts';
 import {
   type Explanation,
   explain as explanationOf,
@@ -22,7 +21,7 @@ import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
-import { followOriginal } from './explain/followed-original.ts';
+import { followOriginal, lostCopiesCause } from './explain/followed-original.ts';
 import { withFinding } from './explain/followed-replay.ts';
 import {
   explainedRunOf,
@@ -61,8 +60,8 @@ interface ExplainedShrunk extends Explained {
 }
 
 export interface ExplainRequest extends ShrinkRequest {
-  /** Receives the conclusion about the run before shrinking, if its recorded calls show the cause. */
-  onOriginalConclusion?(cause: Explained['cause']): void;
+  /** Receives the cause that the run shows before shrinking, and its report if that is already stored. */
+  onOriginalConclusion?(cause: Explained['cause'], report?: string): void;
   /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
   onEarlyConclusion?(explained: ExplainedShrunk): void;
   /** Receives the conclusion that follows shrinking, which is already stored. */
@@ -74,12 +73,14 @@ export interface ExplainRequest extends ShrinkRequest {
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
   let unshrunk: Explained['cause'] | undefined;
   let followed: Explained | undefined;
-  let isFollowed = false;
+  // A repeated command continues with shrinking, and does not replace the stored cause with a rougher one.
+  const hasCopies = request.stored.cause?.copies !== undefined && request.anomaly === undefined;
+  let isFollowed = hasCopies;
   const onOriginal = async (original: RecordedOriginal, tools: OriginalTools): Promise<void> => {
     if (followed !== undefined || unshrunk !== undefined) return;
     if (!isFollowed) followed = await followOriginal(request.stored, original, tools, context);
     isFollowed = true;
-    if (followed !== undefined) return request.onOriginalConclusion?.(followed.cause);
+    if (followed !== undefined) return request.onOriginalConclusion?.(followed.cause, followed.report);
     unshrunk = await recordedCause(request.stored, original, context.catalog);
     if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk);
   };
@@ -105,7 +106,7 @@ export async function explain(request: ExplainRequest, context: Context): Promis
           : recordWithActions(run, session.pool, signal, context.catalog),
     );
     // A conclusion from experiments that were cut short would replace one that is known.
-    if (followed !== undefined && signal.aborted) return null;
+    if ((followed !== undefined || hasCopies) && signal.aborted) return null;
     return new Investigation(request, session, { ...replay, tookMs, followed }, context);
   };
   let early: ExplainedShrunk | undefined;
@@ -116,7 +117,7 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     if (early !== undefined) request.onEarlyConclusion?.(early);
   };
   const explained = await withShrunk(
-    { ...request, share: SHARES.shrinking, recordsFirst: true, onOriginal, onInterim },
+    { ...request, share: SHARES.shrinking, recordsFirst: !hasCopies, onOriginal, onInterim },
     context,
     async (shrinking, session) => (await investigate(shrinking, session))?.run(shrinking) ?? null,
   ).catch(nullIfOutOfTime);
@@ -233,11 +234,10 @@ class Investigation {
     const replay = this.#replay;
     const isMeasured = explanation !== NOT_MEASURED;
     const own = await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal);
-    const original = replay.followed?.cause;
-    const isLost = original !== undefined && isOtherCause(original.diagnosis!, own.diagnosis);
+    const originalConclusion = replay.followed && lostCopiesCause(replay.followed.cause, own, replay.faults);
     const cause = {
       ...own,
-      ...(isLost && { originalConclusion: original.conclusion.slice(0, -1) }),
+      ...(originalConclusion && { originalConclusion }),
       summary: summaryLine(shrinking),
       ...(shrinking.cutoff && { laterSummary: summaryLine({ ...shrinking, cutoff: null }) }),
       ...(replay.anomaly?.advice && { advice: replay.anomaly.advice }),

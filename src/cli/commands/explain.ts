@@ -17,6 +17,7 @@ import { readExplainedRun } from '../../store/explained-run.ts';
 import { removeSearchProgress } from '../../store/search-progress.ts';
 import { readRun } from '../../store/stored-run.ts';
 import {
+  causeLines,
   commandLine,
   conclusionLines,
   cutoffLines,
@@ -76,15 +77,15 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
   let printed: readonly string[] = [];
   let original: Explained['cause'] | undefined;
   const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
-    onOriginalConclusion(cause) {
+    onOriginalConclusion(cause, report) {
       original = cause;
       const status = 'That describes the original run, which is not shrunk yet. Ctrl-C stops shrinking.';
-      terminal.print([...paragraph(cause.conclusion), ...paragraph([status])]);
+      terminal.print([...causeLines(cause), ...paragraph([status, ...(report ? [reportLine(report)] : [])])]);
     },
     onEarlyConclusion({ cause, report, shrinking: { smallest, pairs } }) {
       const size = sizeText(sizeOf(smallest, pairs));
       const status = `That describes the smallest run so far (${size}). Shrinking continues; Ctrl-C stops it.`;
-      terminal.print([...paragraph(cause.conclusion), ...paragraph([status, reportLine(report)])]);
+      terminal.print([...causeLines(cause), ...paragraph([status, reportLine(report)])]);
     },
     onConclusion({ cause, report, isEarlier }, hasTimeLeft) {
       printed = cause.conclusion;
@@ -179,11 +180,11 @@ async function explainReal(
       if (thrown instanceof BadInputError && thrown.code === 'does-not-fail') removeSearchProgress(dir);
       throw thrown;
     });
-    const { conclusion: simulatedConclusion } = explained.cause;
+    const { conclusion: simulatedConclusion, copies: simulatedCopies } = explained.cause;
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(closest.run));
     const added =
       closest.match === 'same'
-        ? { simulatedRun, simulatedConclusion }
+        ? { simulatedRun, simulatedConclusion, ...(simulatedCopies && { simulatedCopies }) }
         : { findings: [...new Set([...cause.findings, relatedFinding(closest, simulatedConclusion)])] };
     await storeCause(stored, { ...cause, ...added }, context, described);
     terminal.print(closingLines({ ...explained, report }, simulated));

@@ -1,8 +1,12 @@
-/** Explains a server's original run by the copies of its value. That takes a few replays, and no shrinking. */
+/** Explains a server's original run by the copies of its value, in a few replays and without shrinking. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import { faultNoun } from '../../rca/conclusion/wording/faults.ts';
 import { isDecisive } from '../../rca/copies/conclusion.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
 import type { Explained } from '../../views/explained.ts';
+import type { Cause } from '../../views/report.ts';
 import type { Context } from '../context.ts';
 import type { RecordedOriginal } from '../shrink/recorded-original.ts';
 import type { OriginalTools } from '../shrink.ts';
@@ -32,4 +36,19 @@ export async function followOriginal(
     curve: [],
   };
   return { cause, report: await storeCause(stored, cause, context, explainedRunOf(replay)), cutoff: null };
+}
+
+/**
+ * The sentences about the original run's copies, if the shrunk run shows another cause or none. Without a
+ * cause of its own, a shrunk run that has lost all the faults around those copies refutes the sentences.
+ */
+export function lostCopiesCause(
+  { conclusion, diagnosis, copies }: Explained['cause'],
+  shrunk: Pick<Cause, 'diagnosis'>,
+  faults: readonly FaultRecord[],
+): readonly string[] | undefined {
+  const names = copies!.faults.map(({ name }) => name);
+  const hasFault = names.length === 0 || faults.some((fault) => names.includes(faultNoun(fault)));
+  const isRefuted = !hasFault && (shrunk.diagnosis?.stage ?? 'unknown') === 'unknown';
+  return isRefuted || !isOtherCause(diagnosis!, shrunk.diagnosis) ? undefined : conclusion.slice(0, -1);
 }

@@ -137,7 +137,7 @@ export class Clauses {
   #absence(node: string): string {
     const trail = this.#trail;
     const { at, suspect, exposure } = this.#finding;
-    const attempt = trail.carriers.find(
+    const [attempt, ...retries] = trail.carriers.filter(
       ({ from, to, sent }) => to === node && sent < at && trail.nodes.includes(from),
     );
     if (attempt === undefined) {
@@ -150,7 +150,10 @@ export class Clauses {
     const arrival = trail.receiptsOf(node, NEVER).find(({ received }) => received > at);
     const fate = arrival ? `received it only at ${this.#time(arrival.received)}` : 'had not received it';
     const sending = `${from} sent it to ${node} at ${this.#time(sent)}`;
-    return `${sending}${obstacle && `, ${obstacle}`}, but ${node} ${fate}`;
+    // TCP repeats a lost packet by itself.
+    const isUnrepeated = !arrival && retries.length === 0 && trail.differences.actions[sent]!.kind !== 'send';
+    const repeat = isUnrepeated ? ', and no node had sent it again' : '';
+    return `${sending}${obstacle && `, ${obstacle}`}, but ${node} ${fate}${repeat}`;
   }
 
   /** What hindered messages to the node in the period; empty if nothing is known to have. */
@@ -166,7 +169,12 @@ export class Clauses {
       if (isFaultOfKind(each, 'pause')) return each.nodes.includes(node);
       return [injectedValue(this.#history, each).links].flat().some(isOnLink);
     });
-    return fault === undefined ? '' : `during the ${faultNoun(fault)} that began at ${moment(fault.atMs)}`;
+    if (fault === undefined) return '';
+    const isOver = (fault.untilMs ?? NEVER) < differences.msAt(this.#finding.at);
+    const period = isOver
+      ? `from ${moment(fault.atMs)} to ${moment(fault.untilMs!)}`
+      : `that began at ${moment(fault.atMs)}`;
+    return `during the ${faultNoun(fault)} ${period}`;
   }
 
   /** A copy that a power failure took from the node in this downtime, although another copy survived. */
@@ -198,12 +206,11 @@ export class Clauses {
     ];
   }
 
-  election({ node, fromMs, isObserved, group }: NodeSpan): string {
-    const role = group === undefined ? 'the leader' : `the leader of ${group}`;
-    return `${node} became ${role} ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
+  election({ node, fromMs, isObserved }: NodeSpan): string {
+    return `${node} became the leader ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
   }
 
-  /** Whose state the observer got; empty if that is not known. The last sentence says what the observer saw. */
+  /** Whose state the observer got. Empty if that is not known. */
   read(election?: NodeSpan): string[] {
     const { path, suspect } = this.#finding;
     if (path?.sources === undefined) return [];
@@ -238,8 +245,7 @@ export class Clauses {
   #withRole(node: string, at: number): string {
     const leader = this.#leaderAt(at);
     const [term] = this.#finding.leaders.at(at);
-    const isFollower =
-      leader !== undefined && leader !== node && !term!.isObserved && term!.group === undefined;
+    const isFollower = leader !== undefined && leader !== node && !term!.isObserved;
     return isFollower ? `the follower ${node}` : nodesText([node], this.#trail.nodes, leader);
   }
 

@@ -2,9 +2,9 @@
  * Compares a run with its replay under one renamed value. The simulator is deterministic, so while both runs
  * take the same actions at the same times, whatever differs in content depends on that value.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { type History, NONE } from '../../core/history/history.ts';
 import type { FileLoss, ProgramAction } from '../../core/program-action.ts';
+import { hasSameContent } from './same-content.ts';
 
 export interface RecordedActions {
   readonly history: History;
@@ -58,7 +58,7 @@ export class Differences {
   differsAt(at: number): boolean {
     if (at >= this.end) return false;
     const [own, other] = [this.actions[at]!, this.#other.actions[at]!];
-    if (own.kind === 'message') return !isDeepStrictEqual(own.message, (other as typeof own).message);
+    if (own.kind === 'message') return !hasSameContent(own.message, (other as typeof own).message);
     return 'data' in own && Buffer.compare(own.data!, (other as typeof own).data!) !== 0;
   }
 
@@ -109,7 +109,7 @@ export class Differences {
   isInResultOf(op: number): boolean {
     if (this.completedAt(op) >= this.end || this.history.outcomeOf(op) !== 'ok') return false;
     const completion = this.history.pairOf(op);
-    return !isDeepStrictEqual(this.history.valueAt(completion), this.#other.history.valueAt(completion));
+    return !hasSameContent(this.history.valueAt(completion), this.#other.history.valueAt(completion));
   }
 }
 

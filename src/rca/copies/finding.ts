@@ -55,7 +55,7 @@ export function findingOf(
   terms: readonly NodeSpan[],
 ): Finding {
   const at = Math.min(evidence.at, path?.response.sent ?? NEVER);
-  const facts = { ...evidence, at, path, leaders: new Leaders(terms, evidence.trail, path) };
+  const facts = { ...evidence, at, path, leaders: new Leaders(terms, evidence.trail) };
   const mechanism = evidence.suspect.symptom === 'extra' ? surplus(facts) : (loss(facts) ?? badRead(facts));
   return { ...facts, ...(mechanism ?? { kind: 'unknown' }) };
 }
@@ -106,14 +106,23 @@ function badRead(facts: Facts): Mechanism | undefined {
   const origin = returnOfOldValue(facts, node);
   if (origin !== undefined) return { kind: 'overwritten', node, origin };
   const downtime = trail.downtimesOf(node).findLast(({ until }) => until < at);
-  if (downtime === undefined || !isHeld(trail.holding(node, downtime.until)))
-    return { kind: 'not-applied', node };
-  // A node that has shown the write since its restart has recovered it.
-  const isShown = ({ from, to, sent }: Transfer): boolean =>
-    from === node && !trail.nodes.includes(to) && sent > downtime.until && sent < at;
-  return trail.carriers.some(isShown)
-    ? { kind: 'not-applied', node }
-    : { kind: 'not-recovered', node, downtime };
+  const isUnrecovered =
+    downtime !== undefined &&
+    isHeld(trail.holding(node, downtime.until)) &&
+    isFirstUse(facts, downtime.until);
+  return isUnrecovered ? { kind: 'not-recovered', node, downtime } : { kind: 'not-applied', node };
+}
+
+/** A restart explains a read only if nothing else has happened to the key since then. */
+function isFirstUse({ trail, suspect: { key, observer } }: Facts, since: number): boolean {
+  const { differences } = trail;
+  const { history } = differences;
+  for (let op = 0; op < observer!; op++) {
+    if (history.typeAt(op) !== 'invoke' || !history.isClient(op) || history.outcomeOf(op) !== 'ok') continue;
+    const isBetween = differences.invokedAt(op) > since && history.pairOf(op) < observer!;
+    if (isBetween && (history.keyAt(op) ?? key) === key) return false;
+  }
+  return true;
 }
 
 function returnOfOldValue({ trail, suspect, path, at }: Facts, node: string): Transfer | undefined {

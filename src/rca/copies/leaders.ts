@@ -1,6 +1,5 @@
-/** The leaderships that concern a write. A leader may only coordinate, and a node may lead several groups. */
+/** The leaderships that concern a write. */
 import type { NodeSpan } from '../../views/node-spans.ts';
-import type { ReadPath } from './read-path.ts';
 import type { Trail } from './trail.ts';
 import { NEVER } from './transfers.ts';
 
@@ -8,16 +7,14 @@ import { NEVER } from './transfers.ts';
 const POLL_DELAY_MS = 1000;
 
 export class Leaders {
-  /** In the order of their starts. Empty unless exactly one group is known to be that of the write. */
+  /** In the order of their starts. Empty unless the write went through a leader. */
   readonly terms: readonly NodeSpan[];
   readonly #trail: Trail;
 
-  constructor(all: readonly NodeSpan[], trail: Trail, path: ReadPath | undefined) {
-    const ofWrite = groupsOf(all, trail);
-    const ofResult = path?.returned && groupsOf(all, path.returned.trail);
-    const ledBySource = all.flatMap(({ node, group }) => (path?.sources?.includes(node) ? [group] : []));
-    const groups = [ofResult ?? [], ledBySource].reduce(narrowed, ofWrite);
-    this.terms = groups.length === 1 ? all.filter(({ group }) => group === groups[0]) : [];
+  constructor(all: readonly NodeSpan[], trail: Trail) {
+    // Nothing shows which of a system's named groups has the data, and a leader may only coordinate.
+    const terms = all.filter(({ node, group }) => group === undefined && trail.nodes.includes(node));
+    this.terms = terms.some((term) => hasOrdered(term, trail)) ? terms : [];
     this.#trail = trail;
   }
 
@@ -43,23 +40,11 @@ export class Leaders {
   }
 }
 
-/** The groups whose leader was the first node to store the value, or else one that received it. */
-function groupsOf(all: readonly NodeSpan[], trail: Trail): NodeSpan['group'][] {
-  const leadsAt = ({ fromMs, untilMs, isObserved }: NodeSpan, at: number | undefined): boolean => {
-    const atMs = at === undefined ? NaN : trail.differences.msAt(at);
-    return fromMs - (isObserved ? POLL_DELAY_MS : 0) <= atMs && atMs <= untilMs;
-  };
-  const written = (node: string): number => trail.filesOf(node)[0]?.written ?? NEVER;
-  const first = Math.min(...trail.nodes.map(written));
-  const holding = all.filter(
-    (term) => trail.nodes.includes(term.node) && leadsAt(term, trail.memoryOf(term.node)[0]?.from),
-  );
-  const storing = holding.filter(({ node }) => first !== NEVER && written(node) === first);
-  return [...new Set(narrowed(holding, storing).map(({ group }) => group))];
-}
-
-/** The items that are also in `preferred`, or all items if none is. */
-function narrowed<T>(items: T[], preferred: readonly T[]): T[] {
-  const both = items.filter((item) => preferred.includes(item));
-  return both.length > 0 ? both : items;
+/** Whether the node had the value during this term, and no other node had stored the value before that. */
+function hasOrdered({ node, fromMs, untilMs, isObserved }: NodeSpan, trail: Trail): boolean {
+  const received = trail.memoryOf(node)[0]?.from;
+  if (received === undefined) return false;
+  const receivedMs = trail.differences.msAt(received);
+  const isInTerm = fromMs - (isObserved ? POLL_DELAY_MS : 0) <= receivedMs && receivedMs <= untilMs;
+  return isInTerm && trail.nodes.every((each) => (trail.filesOf(each)[0]?.written ?? NEVER) >= received);
 }

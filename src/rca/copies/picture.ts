@@ -38,7 +38,8 @@ export function pictureOf(finding: Finding, faults: readonly FaultRecord[]): Cop
     marks: marksOf(finding).sort((a, b) => a.atMs - b.atMs),
     faults: shown(
       faults
-        .filter(({ effectCount }) => effectCount > 0)
+        // The effects of a network fault are counted when it is healed.
+        .filter((each) => each.effectCount > 0 || each.untilMs === null)
         .map((each) => ({
           name: faultNoun(each),
           nodes: each.nodes,

@@ -48,7 +48,7 @@ export function pathOfResult(path: ReadPath, op: number, returned: Trail): ReadP
   return { ...path, returned: { op, trail: returned }, sources };
 }
 
-/** `key` is the trail of the read's own key. A read that reaches several nodes may use any of their copies. */
+/** `key` is the trail of the read's own key. A read that reaches several nodes may use any copy. */
 export function pathOfRequest(path: ReadPath, key: Trail): ReadPath {
   const { request, response } = path;
   if (key.differences.end <= response.sent || !key.differences.differsAt(request.sent)) return path;

@@ -1,8 +1,8 @@
 /** Changes one value or key in a plan, in a way that is meant to leave the course of the run as it is. */
-import { isDeepStrictEqual } from 'node:util';
 import type { History } from '../../core/history/history.ts';
 import { type Plan, type PlanOp, planOf } from '../../core/plan.ts';
 import { findPayload, type Leaf, leavesOf, type Payload, placesIn, withLeaf } from './payload.ts';
+import { hasSameContent } from './same-content.ts';
 
 /** Varints, MessagePack, CBOR and pickles need one more byte from these integers on. */
 const SIZE_STEPS = [24, 64, 128, 256, 8192, 16_384, 32_768, 65_536, 2 ** 21, 2 ** 28, 2 ** 31];
@@ -31,7 +31,7 @@ export class Renaming {
       const { thread, f, key, value } = invoked.next().value as PlanOp;
       const position = planned.get(thread)?.pop();
       const own = plan.ops[position ?? -1];
-      if (own?.f === f && own.key === key && isDeepStrictEqual(own.value ?? null, value ?? null))
+      if (own?.f === f && own.key === key && hasSameContent(own.value ?? null, value ?? null))
         this.#positions.set(op, position!);
     }
   }
@@ -76,7 +76,7 @@ export class Renaming {
       const stored = findPayload(history, op, key)?.path;
       return placesIn(history.valueAt(op))
         .filter(({ value }) => value === write.value)
-        .filter(({ path }) => (isDeepStrictEqual(path, stored) ? isId : history.outcomeOf(op) === 'ok'))
+        .filter(({ path }) => (hasSameContent(path, stored) ? isId : history.outcomeOf(op) === 'ok'))
         .map(({ path }) => ({ op, path }));
     });
   }

@@ -69,7 +69,7 @@ function lastMissedWrite(history: History, observer: number, key: Anomaly['key']
     .slice(-1);
 }
 
-/** The first write of the anomaly's value; then the witness's operations and the writes that they returned. */
+/** The first write of the anomaly's value; then the witness, and the writes that its reads returned. */
 function citedWrites(history: History, anomaly: Anomaly, observer: number | undefined): number[] {
   const [id, { key, ops }] = [idOf(anomaly), anomaly];
   const first = writesBefore(history, history.length, key).find(

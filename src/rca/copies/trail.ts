@@ -154,7 +154,7 @@ export class Trail {
     return this.holders(at).length === 0 && !this.carriers.some(isInFlight);
   }
 
-  /** The first of the messages that led to this one. Those that a node received before `since` do not count. */
+  /** The first of the messages that led to this one. A node's receipts before `since` do not count. */
   originOf(transfer: Transfer, since: (node: string) => number): Transfer {
     const { from, sent } = transfer;
     const earlier = this.nodes.includes(from) ? this.receiptsOf(from, sent).at(-1) : undefined;

@@ -18,6 +18,10 @@ export function paragraph(lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [...lines, ''];
 }
 
+export function causeLines({ conclusion = [], copies }: Cause): string[] {
+  return [...paragraph(conclusion), ...paragraph(copies === undefined ? [] : copiesLines(copies))];
+}
+
 /** The conclusion, followed by the run that it describes. */
 export function conclusionLines(given: Explained['cause']): string[] {
   const cause = withKnownCauseFirst(given);
@@ -25,8 +29,7 @@ export function conclusionLines(given: Explained['cause']): string[] {
   const stated = [...conclusion, firstViolation?.message].join(' ').toLowerCase();
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
-    ...paragraph(conclusion),
-    ...paragraph(cause.copies === undefined ? [] : copiesLines(cause.copies)),
+    ...causeLines(cause),
     ...otherCauseLines(cause.originalConclusion),
     ...paragraph([
       ...violationLines(firstViolation ?? null, conclusion),
