@@ -155,7 +155,11 @@ function surplus({ trail, suspect, at }: Facts): Mechanism | undefined {
         differences.differAlike(first!.written, copy.written),
     );
     if (second === undefined) return [];
-    const origin = trail.originOf(receiptOf(second)!, () => first!.written);
+    // The messages that are closer in time to the first copy have only replicated that one.
+    const between = differences.momentAt(
+      (differences.msAt(first!.written) + differences.msAt(second.written)) / 2,
+    );
+    const origin = trail.originOf(receiptOf(second)!, () => between);
     return [{ kind: 'repeated', node, copies: [first!, second], origin }];
   });
   return repeats.sort((a, b) => a.copies[1].written - b.copies[1].written)[0];

@@ -34,7 +34,8 @@ export function findingSentences(
 /** One list of clauses for each sentence. */
 function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
   const { trail, at, path } = finding;
-  const lost = trail.nodes
+  // A loss on a node that the read did not use explains only why no node has the write.
+  const lost = (finding.kind === 'stale' ? path!.sources! : trail.nodes)
     .map((node) => [node, trail.holding(node, at)] as const)
     .filter((entry): entry is [string, Loss] => isLoss(entry[1]));
   const losses = say.losses(lost);

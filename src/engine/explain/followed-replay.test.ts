@@ -1,0 +1,39 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { Catalog } from '../../catalog.ts';
+import { NOT_MEASURED } from '../../rca/explain.ts';
+import { withFinding } from './followed-replay.ts';
+import { observe } from './observed-replay.ts';
+import { causeOfReplay } from './replay-cause.ts';
+
+const catalog = new Catalog();
+const smallest = JSON.parse(
+  readFileSync(new URL('../../../test/contract/plans/raft.stale-read.json', import.meta.url), 'utf8'),
+);
+const record = (run) => observe(run, catalog, { hasActions: true });
+
+async function causeWith(recorder) {
+  const replay = await withFinding(await record(smallest), smallest, recorder);
+  return causeOfReplay({ smallest, pairs: [], isMinimal: true }, replay, NOT_MEASURED, catalog);
+}
+
+it('follows a value through a program on Env, and cites the line that served the read', async () => {
+  const { conclusion, copies } = await causeWith(record);
+  expect(conclusion[0]).toMatch(/^A former leader answered a read: n\d acknowledged/);
+  expect(conclusion.join(' ')).toMatch(
+    /without hearing from another node \(server\.ts:\d+, called from reads\.ts/,
+  );
+  const { node } = copies.marks.find(({ kind }) => kind === 'bad-read');
+  expect(copies.lanes.find((lane) => lane.node === node).leader).not.toEqual([]);
+});
+
+it('tries three other values, and claims nothing if each changes the course of the run', async () => {
+  const names = [];
+  const { conclusion, copies } = await causeWith((run) => {
+    names.push(JSON.stringify(run.plan.ops));
+    return record({ ...run, scenario: { ...run.scenario, seed: run.scenario.seed + 1 } });
+  });
+  expect(new Set(names).size).toBeGreaterThanOrEqual(3);
+  expect(copies).toBeUndefined();
+  expect(conclusion.join(' ')).not.toContain('A former leader');
+});

@@ -1,0 +1,245 @@
+/** The copies of a value explain the failures of replicas whose protocol and files no decoder knows. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { withFinding } from '../../src/engine/explain/followed-replay.ts';
+import { observe } from '../../src/engine/explain/observed-replay.ts';
+import { causeOfReplay } from '../../src/engine/explain/replay-cause.ts';
+import { worstFailure } from '../../src/engine/shrink.ts';
+import { followValue } from '../../src/rca/copies/follow-value.ts';
+import { findingSentences } from '../../src/rca/copies/sentences.ts';
+import { NOT_MEASURED } from '../../src/rca/explain.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
+import { InProcessUser } from '../cli/in-process.ts';
+
+const targetFile = (role) => `settings: { flaws: { default: none } }
+roles:
+  ${role}:
+    count: 3
+    run: node {dir}/server.mjs {host} {hosts}
+    ports: [8080, 4000]
+    environment: { FLAWS: '{settings.flaws}' }
+lists: { hosts: { each: '{host}' } }
+leader: { log: 'leading|LEADING', until: 'following|FOLLOWING' }
+clients:
+  register: { check: false, http: { write: 'POST /register/{key}/{value}', read: 'GET /register/{key}' } }
+  set: { check: false, http: { add: { request: 'POST /set/{key}/{value}', unavailable: 409 }, read: 'GET /set/{key}' } }
+  counter: { check: false, http: { add: 'POST /counter/{key}/{value}', read: 'GET /counter/{key}' } }
+`;
+const user = new InProcessUser({
+  'server.mjs': readFileSync(new URL('../fixtures/replicas/server.mjs', import.meta.url), 'utf8'),
+  'cut.yaml': '- { at: 0.5, fault: partition, on: leader, for: 2 }',
+  'db.yaml': targetFile('db'),
+  'leader.yaml': targetFile('leader'),
+});
+const catalog = new Catalog();
+
+/** Thread N is the client of node N + 1. */
+const op = (seconds, thread, f, value = null) => ({ timeNs: seconds * 1e9, thread, f, key: 0, value });
+const fault = (seconds, f, nodes, more = {}) => ({
+  timeNs: seconds * 1e9,
+  thread: -1,
+  f,
+  value: { nodes, ...more },
+});
+const isolate = (seconds, node, others) =>
+  fault(seconds, 'start-partition', [node], {
+    links: others.flatMap((other) => [
+      [node, other],
+      [other, node],
+    ]),
+  });
+const ALL = ['db-1', 'db-2', 'db-3'];
+
+/** A power failure keeps unsynced data in some seeds, so the first seed that fails is explained. */
+async function explained(flaws, ops, { workload = 'register', file = 'db.yaml' } = {}) {
+  const plan = { version: 1, ops };
+  for (let seed = 0; seed < 30; seed++) {
+    const options = { workload, on: 'sim', concurrency: 3, seed, settings: { flaws } };
+    const nemeses = ['power', 'kill', 'partition'];
+    const scenario = await resolveScenario(
+      { target: path.join(user.dir, file), nemeses, ...options },
+      catalog,
+    );
+    const failure = worstFailure((await run({ scenario, plan, catalog })).results);
+    if (failure === null) continue;
+    const smallest = { version: 1, scenario, plan, failure };
+    let replays = 0;
+    const record = (each) => {
+      replays++;
+      return observe(each, catalog, { hasActions: true });
+    };
+    const replay = await withFinding(await record(smallest), smallest, record);
+    const cause = await causeOfReplay(
+      { smallest, pairs: [], isMinimal: false },
+      replay,
+      NOT_MEASURED,
+      catalog,
+    );
+    expect(replays).toBeLessThanOrEqual(3);
+    // Times and lines depend on the seed and on the fixture's layout.
+    const text = cause.conclusion
+      .join('\n')
+      .replace(/\d+\.\d+ s/g, 'T')
+      .replace(/ \(server\.mjs:[^)]*\)/g, '');
+    return { ...cause, text, replay, smallest, record };
+  }
+  throw new Error('no seed fails');
+}
+
+const powerFailure = (nodes) => [
+  op(2, 1, 'write', 4711),
+  fault(2.2, 'cut-power', nodes),
+  fault(2.3, 'restore-power', nodes),
+  op(4, 0, 'read'),
+];
+
+describe('a write that is gone', () => {
+  it('was lost with the unsynced files of all nodes', async () => {
+    const { text, diagnosis, conclusion } = await explained('no-sync', [
+      isolate(1.9, 'db-3', ['db-1']),
+      op(2, 0, 'write', 4711),
+      ...powerFailure(['db-1', 'db-2']).slice(1),
+    ]);
+    expect(text).toContain('on key 0 at T, when no other node had it and db-1 had not synced it');
+    expect(text).toContain('db-1 and db-2 lost it in a power failure at T, because the write to log was not');
+    expect(text).toContain('db-3 had never received it');
+    expect(diagnosis).toEqual({ stage: 'durable', defect: 'missing' });
+    expect(conclusion[0]).toMatch(/\(server\.mjs:\d+/);
+  });
+
+  it('was only in memory, on a node that relayed it too', async () => {
+    const { text } = await explained('no-disk', powerFailure(ALL));
+    expect(text).toContain('Every copy of a write was lost: db-2 acknowledged "write 4711"');
+    expect(text).toContain('lost it in a power failure at T, when it was only in memory');
+  });
+
+  it.each(['register', 'set', 'counter'])('of a %s was not on the node that took over', async (workload) => {
+    const write = op(2.1, 0, workload === 'register' ? 'write' : 'add', 4711);
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), write, op(3, 1, 'read')];
+    const { text, diagnosis } = await explained('failover', ops, { workload });
+    expect(text).toContain('A node that lacked a write became the leader: the leader db-1 acknowledged');
+    expect(text).toContain(
+      'db-1 sent it to db-2 at T, during the partition that began at T, but db-2 had not',
+    );
+    expect(text).toContain('db-2 became the leader by T');
+    expect(diagnosis.stage).toBe('replicated');
+  });
+
+  it('was accepted by a leader whose successor had already been elected', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 0, 'write', 4711), op(4, 1, 'read')];
+    const { text } = await explained('failover', ops);
+    expect(text).toContain('db-2 became the leader by T, but db-1 had not stepped down');
+  });
+});
+
+describe('a read that misses a write', () => {
+  const staleRead = (thread) => [
+    op(1.5, 0, 'write', 1234),
+    isolate(2, 'db-3', ['db-1']),
+    op(2.1, 0, 'write', 4711),
+    op(2.2, thread, 'read'),
+  ];
+
+  it("used its own node's copy", async () => {
+    const { text } = await explained('none', staleRead(2));
+    expect(text).toContain('A read used only nodes that lacked a write');
+    expect(text).toContain('db-3 answered the read from its own state, without hearing from another node');
+  });
+
+  it.each([0, 1])('used the copy of another node, also without an older value: %i', async (skipped) => {
+    const { text } = await explained('forwarded-reads,reads-of-last', staleRead(1).slice(skipped));
+    expect(text).toContain('but db-3 had not received it');
+    expect(text).toContain('db-2 answered the read from the state of db-3');
+  });
+
+  it('was answered by a former leader', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 1, 'write', 4711), op(4, 0, 'read')];
+    const { text } = await explained('failover', ops);
+    expect(text).toContain('A former leader answered a read');
+    expect(text).toContain('db-2 became the leader by T, but db-1 did not step down');
+  });
+
+  it('came before a restarted node had recovered its file', async () => {
+    const restart = [fault(2.2, 'kill', ['db-1']), fault(2.3, 'start', ['db-1'])];
+    const { text } = await explained('late-recovery', [
+      op(2, 0, 'write', 4711),
+      ...restart,
+      op(3, 0, 'read'),
+    ]);
+    expect(text).toContain('db-1 had synced it to log at T; db-1 restarted at T, after a kill at T');
+  });
+
+  it('followed a repeat of the older write', async () => {
+    const ops = [op(2, 1, 'write', 1234), op(2.1, 0, 'write', 4711), op(2.35, 0, 'read')];
+    const { text } = await explained('resends', ops);
+    expect(text).toContain(
+      'db-2 sent the older value again at T, to db-1, and it reached db-1 after the write',
+    );
+  });
+});
+
+describe('a write that shows too often', () => {
+  /** The calls of a Node program explain these failures too, and `explain` prefers them. */
+  async function textOfCopies(flaws, workload) {
+    const ops = [op(2, 1, 'add', 4711), op(3, 0, 'read')];
+    const { replay, smallest, record } = await explained(flaws, ops, { workload });
+    const finding = await followValue(smallest, { ...replay, logs: replay.lines, nodes: ALL }, record);
+    return findingSentences(finding, [], () => undefined)
+      .join('\n')
+      .replace(/\d+\.\d+ s/g, 'T');
+  }
+
+  it('was stored twice', async () => {
+    expect(await textOfCopies('resends', 'counter')).toContain(
+      'db-1 wrote it to log at T; db-2 sent it again at T, to db-1; db-1 wrote it to that file again at T',
+    );
+  });
+
+  it('had been rejected', async () => {
+    expect(await textOfCopies('rejects', 'set')).toContain(
+      'although it was reported as failed: db-2 rejected "add 4711" on key 0 at T, when',
+    );
+  });
+});
+
+it('explain gives the cause and its picture before any trial has ended', async () => {
+  const load = '--workload set -t 3 -r 8 -c 3 --recovery 1 --seed 1 --no-report';
+  const failed = await user.run(`test db.yaml --on sim --set flaws=failover --schedule cut.yaml ${load}`);
+  expect(failed.exitCode, failed.stdout + failed.stderr).toBe(1);
+  const { stdout } = await user.runHere('explain latest', { jobMs: 1000, interruptMs: 3500 });
+  const [early] = stdout.split('That describes the original run');
+  expect(early).toContain('Where each node held "add');
+  expect(JSON.parse(user.read('runs/latest/explanation.json')).copies.lanes).toHaveLength(3);
+  expect(user.read('runs/latest/report.html')).toContain('Where each node held');
+});
+
+describe('the copies', () => {
+  const ops = (role) => [
+    isolate(2, `${role}-3`, [`${role}-1`]),
+    op(2.1, 1, 'write', 4711),
+    fault(2.2, 'kill', [`${role}-2`]),
+    op(2.4, 2, 'read'),
+  ];
+  const withoutTimes = ({ copies, text }) =>
+    JSON.stringify({ copies, text }, (name, value) => (name.endsWith('Ms') ? value === null : value));
+
+  it("do not depend on the nodes' names, the protocol's compression or the wording of logs", async () => {
+    const plain = withoutTimes(await explained('none', ops('db')));
+    expect(plain).toContain('durable');
+    expect(withoutTimes(await explained('compressed', ops('db')))).toBe(plain);
+    expect(withoutTimes(await explained('reworded', ops('db')))).toBe(plain);
+    const renamed = await explained('none', ops('leader'), { file: 'leader.yaml' });
+    expect(withoutTimes(renamed).replace(/leader-(?=\d)/g, 'db-')).toBe(plain);
+  });
+
+  it('are exactly the data that contains the value, if the encoding shows it', async () => {
+    const { differences } = (await explained('none', ops('db'))).replay.finding.trail;
+    const moments = (isIn) => differences.actions.flatMap((action, at) => (isIn(action, at) ? at : []));
+    const containing = moments(({ data }) => data && Buffer.from(data).includes('4711'));
+    expect(containing.length).toBeGreaterThan(5);
+    expect(moments((_, at) => differences.differsAt(at))).toEqual(containing);
+  });
+});
