@@ -172,6 +172,15 @@ describe('a read that misses a write', () => {
     expect(text).toContain('db-1 had synced it to log at T; db-1 restarted at T, after a kill at T');
   });
 
+  it.each([
+    ['late-apply', 'A node answered a read before it had applied', 'later returned the write'],
+    ['no-apply', 'A node answered without a write that it had received', 'later still lacked the write'],
+  ])('is repeated, to tell a late write from a discarded one: %s', async (flaw, headline, later) => {
+    const { text } = await explained(flaw, [op(2, 0, 'write', 4711), op(2.1, 2, 'read')]);
+    expect(text).toContain(headline);
+    expect(text).toContain(later);
+  });
+
   it('followed a repeat of the older write', async () => {
     const ops = [op(2, 1, 'write', 1234), op(2.1, 0, 'write', 4711), op(2.35, 0, 'read')];
     const { text } = await explained('resends', ops);

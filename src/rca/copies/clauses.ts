@@ -228,6 +228,13 @@ export class Clauses {
     return [`${when}, ${server} answered the ${read} from ${state}${this.#site(sent)}`];
   }
 
+  laterRead(): string[] {
+    const { afterMs, hasWrite } = this.#finding.path?.later ?? {};
+    if (afterMs === undefined) return [];
+    const result = hasWrite ? 'returned the write' : 'still lacked the write';
+    return [`in a replay, the same read ${duration(afterMs)} later ${result}`];
+  }
+
   #sender({ from }: Transfer): string {
     return this.#trail.nodes.includes(from) ? from : 'a client';
   }

@@ -22,6 +22,7 @@ const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   stale: { stage: 'observed', defect: 'missing' },
   overwritten: { stage: 'retained', defect: 'out-of-order' },
   'not-recovered': { stage: 'restored', defect: 'missing' },
+  'applied-late': { stage: 'observed', defect: 'missing' },
   'not-applied': { stage: 'unknown', defect: 'unknown' },
   rejected: { stage: 'acknowledged', defect: 'missing' },
   repeated: { stage: 'applied', defect: 'repeated' },
@@ -43,7 +44,7 @@ export function isDecisive(
   if (finding === undefined || finding.kind === 'unknown' || !mayNeedCopies(diagnosis)) return false;
   if (diagnosis === undefined || diagnosis.stage === 'unknown') return true;
   const { kind, trail, leaders } = finding;
-  if (kind === 'stale' || kind === 'not-applied') return false;
+  if (kind === 'stale' || kind === 'applied-late' || kind === 'not-applied') return false;
   const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
   return diagnosis.stage === 'observed' || leaders.terms.length > 0 || storing.length > 1;
 }
@@ -70,7 +71,8 @@ export function conclusionOfCopies(
 
 /** If a node had the write and did not use it, only that node's log can say why. */
 function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
-  if (finding.kind !== 'not-applied' && finding.kind !== 'not-recovered') return [];
+  if ((finding.kind !== 'not-applied' && finding.kind !== 'not-recovered') || finding.path?.later?.hasWrite)
+    return [];
   const sinceMs = input.history.timeNsAt(finding.suspect.op) / 1e6;
   const line = novelLogLine(input, { sinceMs, nodes: [finding.node] });
   return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];

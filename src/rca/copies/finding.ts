@@ -28,6 +28,8 @@ export type Mechanism =
   | { readonly kind: 'overwritten'; readonly node: string; readonly origin: Transfer }
   /** The read's node had the write in a file, and had restarted since. */
   | { readonly kind: 'not-recovered'; readonly node: string; readonly downtime: Downtime }
+  /** The read's node had received the write, and showed it only to a later read. */
+  | { readonly kind: 'applied-late'; readonly node: string }
   /** The read's node had received the write, and nothing shows why it did not use the write. */
   | { readonly kind: 'not-applied'; readonly node: string }
   /** The write was reported as failed, and a read returned it. */
@@ -110,7 +112,8 @@ function badRead(facts: Facts): Mechanism | undefined {
     downtime !== undefined &&
     isHeld(trail.holding(node, downtime.until)) &&
     isFirstUse(facts, downtime.until);
-  return isUnrecovered ? { kind: 'not-recovered', node, downtime } : { kind: 'not-applied', node };
+  if (isUnrecovered) return { kind: 'not-recovered', node, downtime };
+  return { kind: path.later?.hasWrite ? 'applied-late' : 'not-applied', node };
 }
 
 /** A restart explains a read only if nothing else has happened to the key since then. */

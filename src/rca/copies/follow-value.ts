@@ -13,14 +13,17 @@ import type { ConclusionInput } from '../conclusion/facts.ts';
 import { Differences, type RecordedActions } from './differences.ts';
 import { type Evidence, evidenceOf, lastMomentOf } from './evidence.ts';
 import { type Finding, findingOf } from './finding.ts';
+import { laterReadIn, withLaterRead } from './later-read.ts';
 import { observedPath, pathOfRequest, pathOfResult, type ReadPath } from './read-path.ts';
 import { Renaming } from './renaming.ts';
 import { returnedWrite, type Suspect, suspectedWrites } from './suspects.ts';
 import { Trail } from './trail.ts';
 import { type Transfer, transfersOf } from './transfers.ts';
 
+type Replay = RecordedActions & Pick<ConclusionInput, 'leaderships'>;
+
 /** Records a replay with its actions. Null if there is no time for it. */
-export type Recorder = (run: Reproduction) => Promise<RecordedActions | null>;
+export type Recorder = (run: Reproduction) => Promise<Replay | null>;
 
 export type FollowedRun = RecordedActions &
   Pick<ConclusionInput, 'anomaly' | 'nodes' | 'logs' | 'faults' | 'outages' | 'leaderships'>;
@@ -41,13 +44,20 @@ export async function followValue(
   for (const suspect of suspects) {
     const evidence = await experiments.follow(suspect);
     if (evidence === undefined) continue;
-    const leaders = nodeSpansOf({ ...run, endMs: Infinity }).filter(({ kind }) => kind === 'leader');
-    return findingOf(evidence, await experiments.pathOf(evidence), leaders);
+    const path = await experiments.pathOf(evidence);
+    const spans = nodeSpansOf({ ...run, leaderships: experiments.leaderships, endMs: Infinity });
+    return findingOf(
+      evidence,
+      path,
+      spans.filter(({ kind }) => kind === 'leader'),
+    );
   }
   return undefined;
 }
 
 class Experiments {
+  /** Those of the longest replay that has taken the same course. */
+  leaderships: Replay['leaderships'];
   readonly #reproduction: Reproduction;
   readonly #run: FollowedRun;
   readonly #record: Recorder;
@@ -56,6 +66,7 @@ class Experiments {
   #replaysLeft = REPLAYS_MAX;
 
   constructor(reproduction: Reproduction, run: FollowedRun, record: Recorder) {
+    this.leaderships = run.leaderships;
     this.#reproduction = reproduction;
     this.#run = run;
     this.#record = record;
@@ -65,7 +76,7 @@ class Experiments {
 
   /** Another name is tried only if the runs have parted ways before the observer completed. */
   async follow(suspect: Suspect): Promise<Evidence | undefined> {
-    for await (const trail of this.#trails(this.#renaming.ofValue(suspect, suspect.isId))) {
+    for await (const [trail] of this.#replays(this.#renaming.ofValue(suspect, suspect.isId))) {
       const evidence = evidenceOf(suspect, trail);
       if (evidence !== undefined || trail.differences.end > lastMomentOf(trail, suspect.observer))
         return evidence;
@@ -73,29 +84,43 @@ class Experiments {
     return undefined;
   }
 
+  /** The same replay repeats the read later. A poll may only then notice who led during the read. */
   async pathOf({ suspect, trail, at }: Evidence): Promise<ReadPath | undefined> {
+    const { history } = this.#run;
     const { observer } = suspect;
     const path = observer === undefined ? undefined : observedPath(trail, observer);
     if (path === undefined || suspect.symptom === 'extra') return path;
     const holders = trail.holders(Math.min(at, path.response.sent));
     // Without a copy to choose from, the path of the read does not matter.
     if (holders.length === 0 || (path.isLocal && !holders.includes(path.response.from))) return path;
-    const returned = returnedWrite(this.#run.history, suspect);
-    if (returned === undefined && path.isLocal) return path;
-    const plans = returned ? this.#renaming.ofValue(returned, false) : this.#renaming.ofKey(observer!);
-    for await (const other of this.#trails(plans))
-      if (other.differences.end > path.response.sent)
-        return returned ? pathOfResult(path, returned.op, other) : pathOfRequest(path, other);
+    const returned = returnedWrite(history, suspect);
+    const { plan, scenario } = this.#reproduction;
+    const ofRequest = path.isLocal ? [plan] : this.#renaming.ofKey(observer!);
+    const isRead = history.accessAt(observer!) === 'read';
+    const extended = (each: Plan): Plan =>
+      isRead ? withLaterRead(each, history, observer!, scenario.concurrency) : each;
+    for await (const [other, replay] of this.#replays(
+      returned ? this.#renaming.ofValue(returned, false) : ofRequest,
+      extended,
+    )) {
+      if (other.differences.end <= path.response.sent) continue;
+      this.leaderships = replay.leaderships;
+      const found = returned ? pathOfResult(path, returned.op, other) : pathOfRequest(path, other);
+      return { ...found, later: isRead ? laterReadIn(replay.history, suspect) : undefined };
+    }
     return path;
   }
 
-  async *#trails(plans: Iterable<Plan>): AsyncGenerator<Trail> {
+  async *#replays(
+    plans: Iterable<Plan>,
+    complete: (plan: Plan) => Plan = (plan) => plan,
+  ): AsyncGenerator<readonly [Trail, Replay]> {
     let names = 0;
     for (const plan of plans) {
       if (names++ === NAMES_MAX || this.#replaysLeft-- <= 0) return;
-      const other = await this.#record({ ...this.#reproduction, plan });
-      if (other === null) this.#replaysLeft = 0;
-      else yield new Trail(new Differences(this.#run, other), this.#transfers, this.#run.nodes);
+      const replay = await this.#record({ ...this.#reproduction, plan: complete(plan) });
+      if (replay === null) this.#replaysLeft = 0;
+      else yield [new Trail(new Differences(this.#run, replay), this.#transfers, this.#run.nodes), replay];
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Finds the nodes whose copies a read has used. The node that responds may only have passed the read on. */
+import type { LaterRead } from './later-read.ts';
 import type { Trail } from './trail.ts';
 import type { Transfer } from './transfers.ts';
 
@@ -11,6 +12,7 @@ export interface ReadPath {
   readonly isLocal: boolean;
   /** A write whose value the read has returned, if an experiment has followed that value. */
   readonly returned?: { readonly op: number; readonly trail: Trail };
+  readonly later?: LaterRead | undefined;
 }
 
 /** What the recording shows without an experiment. */

@@ -14,11 +14,12 @@ const HEADLINES: Readonly<Record<KnownFinding['kind'], string>> = {
   stale: 'A read used only nodes that lacked a write',
   overwritten: 'An older value arrived after a newer write',
   'not-recovered': 'A restarted node answered without a write that was on its disk',
+  'applied-late': 'A node answered a read before it had applied a write that it had received',
   'not-applied': 'A node answered without a write that it had received',
   rejected: 'A write took effect although it was reported as failed',
   repeated: 'A write was delivered and stored twice',
 };
-const NOT_APPLIED = 'the copies do not show whether it had yet to apply the write, or had discarded it';
+const NOT_APPLIED = 'the copies do not show why the node did not use the write';
 
 export function findingSentences(
   finding: KnownFinding,
@@ -69,10 +70,12 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     case 'not-recovered': {
       const { node, downtime } = finding;
       const restart = [say.restart(node, downtime), ...say.partialLoss(node, downtime)].join(' ');
-      return [[say.exposure()], [...say.state(node), restart], missed];
+      return [[say.exposure()], [...say.state(node), restart], missed, say.laterRead()];
     }
+    case 'applied-late':
+      return [[say.exposure()], [...say.state(finding.node), ...missed], say.laterRead()];
     case 'not-applied':
-      return [[say.exposure()], [...say.state(finding.node), ...missed], [NOT_APPLIED]];
+      return [[say.exposure()], [...say.state(finding.node), ...missed], [...say.laterRead(), NOT_APPLIED]];
     case 'rejected':
       return [spread, [...elected, ...say.read(election)]];
     case 'repeated': {
