@@ -1,12 +1,13 @@
 /** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
 import type { Cause } from '../../views/report.ts';
-import { type ConclusionInput, conclusionOf } from '../conclusion/conclusion.ts';
+import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
 import { novelLogLine } from '../conclusion/novel-log-line.ts';
 import { storyOf } from '../conclusion/story.ts';
 import { clauseOf } from '../conclusion/wording/clauses.ts';
 import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
+import { outcomeSentence } from '../conclusion/wording/outcome.ts';
 import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
 import type { SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
@@ -54,7 +55,10 @@ export function conclusionOfCopies(
   finding: KnownFinding,
   siteOf: SiteOf,
 ): Required<Pick<Cause, 'conclusion' | 'diagnosis'>> {
-  const violation = storyOf(input).facts.find(({ kind }) => kind === 'violation');
+  const story = storyOf(input);
+  // The finding already says whether the read has reached another node.
+  const response = story.response && { ...story.response, isLocal: false };
+  const violation = story.facts.find(({ kind }) => kind === 'violation');
   const context = [
     ...neededFaults(input),
     ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
@@ -63,7 +67,7 @@ export function conclusionOfCopies(
     conclusion: [
       ...findingSentences(finding, input.faults, siteOf),
       ...context.map((clause) => sentence(clause, input.nodes)),
-      conclusionOf(input).at(-1)!,
+      outcomeSentence({ ...story, response }, input, undefined),
     ],
     diagnosis: DEFECTS[finding.kind],
   };

@@ -4,7 +4,7 @@ import type { NodeSpan } from '../../views/node-spans.ts';
 import { nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
-import { isByCrash, isLoss, type Loss } from './trail.ts';
+import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 
 const HEADLINES: Readonly<Record<KnownFinding['kind'], string>> = {
   lost: 'Every copy of a write was lost',
@@ -58,7 +58,9 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     }
     case 'former-leader-read': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} did not step down`;
-      return [[say.exposure()], [rivalry, ...say.state(finding.node)], say.read()];
+      // A former leader may have the write as an entry that it could not commit.
+      const absence = isHeld(trail.holding(finding.node, at)) ? [] : say.state(finding.node);
+      return [[say.exposure()], [rivalry, ...absence], say.read()];
     }
     case 'stale':
       return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
