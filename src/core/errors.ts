@@ -188,6 +188,14 @@ export class FaultlineError extends Error {
 /** An error in the user's input: exit code 254. */
 export class BadInputError extends FaultlineError {}
 
+/** A simulated target evaluates this module again, so the errors that it throws have classes of their own. */
+export function withOwnClass(thrown: unknown): unknown {
+  if (!(thrown instanceof Error) || thrown instanceof FaultlineError || thrown.name !== 'FaultlineError')
+    return thrown;
+  const OwnClass = thrown.constructor.name === BadInputError.name ? BadInputError : FaultlineError;
+  return new OwnClass((thrown as FaultlineError).code, thrown.message, thrown);
+}
+
 /** Appends what the user can do about the error. */
 export function withAdvice<E extends FaultlineError>(error: E, advice: string): E {
   error.problem ??= error.message;

@@ -15,6 +15,8 @@ export interface HeldCopy extends CopyPeriod {
   readonly state: 'memory' | 'written' | 'durable';
   /** Relative to the node's data directory, if inside it. */
   readonly file?: string;
+  /** The program wrote through a mapping, at an unknown time up to `fromMs`. */
+  readonly isMapped?: true;
 }
 
 export interface CopyLane {

@@ -53,6 +53,8 @@ export interface Cause {
   readonly simulatedCopies?: Copies;
   /** The run itself has recorded this cause, and `explain` has not been run. */
   readonly isPreliminary?: true;
+  /** The cause describes a replay of the run up to its anomaly, and no shrunk run. */
+  readonly isUnshrunk?: true;
   /** The size of the shrunk run. */
   readonly summary: string;
   /** If the shrink was cut off: `summary` without the reason, for later commands to print. */

@@ -54,7 +54,7 @@ const isolate = (seconds, node, others) =>
 const ALL = ['db-1', 'db-2', 'db-3'];
 
 /** A power failure keeps unsynced data in some seeds, so the first seed that fails is explained. */
-async function explained(flaws, ops, { workload = 'register', file = 'db.yaml' } = {}) {
+async function explained(flaws, ops, { workload = 'register', file = 'db.yaml', replaysMax = 3 } = {}) {
   const plan = { version: 1, ops };
   for (let seed = 0; seed < 30; seed++) {
     const options = { workload, on: 'sim', concurrency: 3, seed, settings: { flaws } };
@@ -78,7 +78,7 @@ async function explained(flaws, ops, { workload = 'register', file = 'db.yaml' }
       NOT_MEASURED,
       catalog,
     );
-    expect(replays).toBeLessThanOrEqual(3);
+    expect(replays).toBeLessThanOrEqual(replaysMax);
     // Times and lines depend on the seed and on the fixture's layout.
     const text = cause.conclusion
       .join('\n')
@@ -107,12 +107,12 @@ describe('a write that is gone', () => {
     expect(text).toContain('db-1 and db-2 lost it in a power failure at T, because the write to log was not');
     expect(text).toContain('db-3 had never received it');
     expect(diagnosis).toEqual({ stage: 'durable', defect: 'missing' });
-    expect(conclusion[0]).toMatch(/\(server\.mjs:\d+/);
+    expect(conclusion[1]).toMatch(/\(server\.mjs:\d+/);
   });
 
   it('was only in memory, on a node that relayed it too', async () => {
     const { text } = await explained('no-disk', powerFailure(ALL));
-    expect(text).toContain('Every copy of a write was lost: db-2 acknowledged "write 4711"');
+    expect(text).toContain('Every copy of a write was lost.\ndb-2 acknowledged "write 4711"');
     expect(text).toContain('lost it in a power failure at T, when it was only in memory');
   });
 
@@ -120,7 +120,9 @@ describe('a write that is gone', () => {
     const write = op(2.1, 0, workload === 'register' ? 'write' : 'add', 4711);
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), write, op(3, 1, 'read')];
     const { text, diagnosis } = await explained('failover', ops, { workload });
-    expect(text).toContain('A node that lacked a write became the leader: the leader db-1 acknowledged');
+    expect(text).toContain(
+      'db-2 became the leader although it lacked a write.\nThe leader db-1 acknowledged',
+    );
     expect(text).toContain(
       'db-1 sent it to db-2 at T, during the partition that began at T, but db-2 had not',
     );
@@ -145,7 +147,7 @@ describe('a read that misses a write', () => {
 
   it("used its own node's copy", async () => {
     const { text } = await explained('none', staleRead(2));
-    expect(text).toContain('A read used only nodes that lacked a write');
+    expect(text).toContain('A read was served by db-3, which lacked a write');
     expect(text).toContain('db-3 answered the read from its own state, without hearing from another node');
   });
 
@@ -158,8 +160,27 @@ describe('a read that misses a write', () => {
   it('was answered by a former leader', async () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 1, 'write', 4711), op(4, 0, 'read')];
     const { text } = await explained('failover', ops);
-    expect(text).toContain('A former leader answered a read');
+    expect(text).toContain('The former leader db-1 served a read');
     expect(text).toContain('db-2 became the leader by T, but db-1 did not step down');
+  });
+
+  it('came from a node that had lost the write, although others kept it', async () => {
+    const restart = [fault(2.2, 'kill', ['db-3']), fault(2.3, 'start', ['db-3'])];
+    const { text, diagnosis } = await explained('no-disk', [
+      op(2, 0, 'write', 4711),
+      ...restart,
+      op(3, 2, 'read'),
+    ]);
+    expect(text).toContain('db-3 lost a write in a crash, and then served a read without it');
+    expect(diagnosis.stage).toBe('durable');
+  });
+
+  it('is not blamed on a node that has received only an offset that depends on the value', async () => {
+    // No other digit is free, so the value gets a longer name.
+    const others = [1, 2, 3, 4, 5, 6, 7, 8].map((value) => op(1 + value / 10, 0, 'add', value));
+    const ops = [...others, op(2, 0, 'add', 9), op(2.5, 2, 'read')];
+    const { text } = await explained('skips-9,offsets', ops, { workload: 'set', replaysMax: 4 });
+    expect(text).toContain('No node had sent it to db-3');
   });
 
   it('came before a restarted node had recovered its file', async () => {
@@ -173,8 +194,8 @@ describe('a read that misses a write', () => {
   });
 
   it.each([
-    ['late-apply', 'A node answered a read before it had applied', 'later returned the write'],
-    ['no-apply', 'A node answered without a write that it had received', 'later still lacked the write'],
+    ['late-apply', 'db-3 served a read before it had applied', 'later returned the write'],
+    ['no-apply', 'db-3 served a read without a write that it had received', 'later still lacked the write'],
   ])('is repeated, to tell a late write from a discarded one: %s', async (flaw, headline, later) => {
     const { text } = await explained(flaw, [op(2, 0, 'write', 4711), op(2.1, 2, 'read')]);
     expect(text).toContain(headline);
@@ -209,16 +230,16 @@ describe('a write that shows too often', () => {
 
   it('had been rejected', async () => {
     expect(await textOfCopies('rejects', 'set')).toContain(
-      'although it was reported as failed: db-2 rejected "add 4711" on key 0 at T, when',
+      'although it was reported as failed.\ndb-2 rejected "add 4711" on key 0 at T, when',
     );
   });
 });
 
-it('explain gives the cause and its picture before any trial has ended', async () => {
+it('explain gives the cause and its picture before it shrinks the run', async () => {
   const load = '--workload set -t 3 -r 8 -c 3 --recovery 1 --seed 1 --no-report';
   const failed = await user.run(`test db.yaml --on sim --set flaws=failover --schedule cut.yaml ${load}`);
   expect(failed.exitCode, failed.stdout + failed.stderr).toBe(1);
-  const { stdout } = await user.runHere('explain latest', { jobMs: 1000, interruptMs: 3500 });
+  const { stdout } = await user.runHere('explain latest', { jobMs: 1000, interruptMs: 6500 });
   const [early] = stdout.split('That describes the original run');
   expect(early).toContain('Where each node held "add');
   expect(JSON.parse(user.read('runs/latest/explanation.json')).copies.lanes).toHaveLength(3);
@@ -251,4 +272,17 @@ describe('the copies', () => {
     expect(containing.length).toBeGreaterThan(5);
     expect(moments((_, at) => differences.differsAt(at))).toEqual(containing);
   });
+});
+
+it('rejects a placeholder of a node that the run lacks, so that shrinking can skip such a run', async () => {
+  const named = new InProcessUser({
+    'target.yaml': `count: 2
+run: node {dir}/server.mjs {n2.host}
+ports: [8080]
+clients: { set: { check: false, http: { add: 'POST /{value}', read: 'GET /' } } }
+`,
+    'server.mjs': '',
+  });
+  const { exitCode, stderr } = await named.run('test target.yaml --on sim --nodes 1');
+  expect([exitCode, stderr]).toEqual([254, expect.stringContaining('{n2.host} has no value')]);
 });

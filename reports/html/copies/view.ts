@@ -5,7 +5,7 @@ import { type Copies, type Item, itemText, type Kind, type Scene, sceneOf, TEXT_
 
 /** The legend, in order. It omits kinds whose label says it all. A symbol is a path around the origin. */
 const KEYS: Readonly<Partial<Record<Kind, { readonly meaning: string; readonly symbol?: string }>>> = {
-  memory: { meaning: 'in memory' },
+  memory: { meaning: 'in memory, unless the program dropped it' },
   written: { meaning: 'written, not synced' },
   durable: { meaning: 'durable (synced)' },
   fault: { meaning: 'fault' },

@@ -87,6 +87,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     anomalyArgument: witness && quoted(String(witness.type)),
     explanation: deferred.map((each) => clip(each, SENTENCE_CHARS_MAX)),
     isRerun: result.traceHash === null,
+    isUnshrunk: cause?.isUnshrunk === true,
     shrunkCommand: shrunkCommand === undefined ? null : commandPieces(shrunkCommand),
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),
     slowRecovery: result.slowestRecovery

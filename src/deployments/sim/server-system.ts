@@ -8,7 +8,7 @@ import type * as Timers from 'node:timers';
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
-import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
+import { BadInputError, FaultlineError, messageOf, withOwnClass } from '../../core/errors.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import { HangError } from '../../core/hang-error.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
@@ -306,7 +306,7 @@ export class ServerSystem implements SimSystem {
     await time.runUntil(() => outcome !== undefined || signal?.aborted === true);
     if (outcome === undefined)
       throw new FaultlineError('interrupted', 'the run was interrupted while it waited for its nodes');
-    if ('error' in outcome) throw outcome.error;
+    if ('error' in outcome) throw withOwnClass(outcome.error);
     return outcome.value;
   }
 

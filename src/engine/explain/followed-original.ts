@@ -30,6 +30,7 @@ export async function followOriginal(
   const run = { smallest: prefix, pairs, isMinimal: false };
   const cause = {
     ...(await causeOfReplay(run, replay, NOT_MEASURED, context.catalog)),
+    isUnshrunk: true as const,
     summary: SUMMARY,
     ...(recorded.anomaly.advice && { advice: recorded.anomaly.advice }),
     findings: [],

@@ -19,7 +19,7 @@ async function causeWith(recorder) {
 
 it('follows a value through a program on Env, and cites the line that served the read', async () => {
   const { conclusion, copies } = await causeWith(record);
-  expect(conclusion[0]).toMatch(/^A former leader answered a read: n\d acknowledged/);
+  expect(conclusion[0]).toMatch(/^The former leader n\d served a read/);
   expect(conclusion.join(' ')).toMatch(
     /without hearing from another node \(server\.ts:\d+, called from reads\.ts/,
   );
@@ -35,5 +35,5 @@ it('tries three other values, and claims nothing if each changes the course of t
   });
   expect(new Set(names).size).toBeGreaterThanOrEqual(3);
   expect(copies).toBeUndefined();
-  expect(conclusion.join(' ')).not.toContain('A former leader');
+  expect(conclusion.join(' ')).not.toContain('The former leader');
 });

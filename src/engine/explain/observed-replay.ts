@@ -108,11 +108,12 @@ export async function timelinesOf(
   explanation: Explanation,
   catalog: Catalog,
   signal?: AbortSignal,
+  marksEvidence = true,
 ): Promise<Pick<Cause, 'story' | 'twin' | 'steps'>> {
   const nodes = nodesOfScenario(smallest.scenario);
   const change = explanation.nearestPassing?.change;
   const changedMessages = change !== undefined && 'message' in change ? [change.message] : [];
-  const steps = stepsOfReplay(replay, nodes, [...explanation.decisive, ...changedMessages]);
+  const steps = stepsOfReplay(replay, nodes, [...explanation.decisive, ...changedMessages], marksEvidence);
   const story = diagramOfSteps(steps.steps, nodes, replay.faults);
   if (explanation.nearestPassing === null) return { story, twin: null, steps };
   const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {

@@ -43,23 +43,24 @@ export async function causeOfReplay(
 ): Promise<Omit<Explained['cause'], 'summary' | 'findings' | 'curve'>> {
   const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
   const { smallest, isMinimal } = shrunk;
-  const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal);
   const nodes = nodesOfScenario(smallest.scenario);
   const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
+  const unshrunk = unshrunkRun(replay);
+  const run = anomaly && { ...facts, anomaly, unshrunk, isShrunk: true };
+  const diagnosis = run && diagnose(run);
+  const { finding } = replay;
+  const decisive = isDecisive(finding, diagnosis) ? finding : undefined;
+  const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal, decisive === undefined);
   const evidence = {
     ...(timelines.steps && { steps: timelines.steps }),
     leaderships: replay.leaderships,
     ...(explanation !== NOT_MEASURED && { explanation }),
   };
-  const unshrunk = unshrunkRun(replay);
-  const input = anomaly && { ...facts, ...evidence, anomaly, unshrunk, isShrunk: true };
-  const diagnosis = input && diagnose(input);
+  const input = run && { ...run, ...evidence };
   const original = unshrunk?.anomaly && lostDiagnosis({ ...unshrunk, anomaly: unshrunk.anomaly }, input);
-  const { finding } = replay;
-  const ofCopies =
-    input && isDecisive(finding, diagnosis) && conclusionOfCopies(input, finding, siteLocator());
+  const ofCopies = input && decisive && conclusionOfCopies(input, decisive, siteLocator());
   const cause = {
-    ...(ofCopies || {
+    ...(ofCopies ?? {
       conclusion: input === undefined ? [] : conclusionOf(input),
       ...(diagnosis && { diagnosis: { stage: diagnosis.stage, defect: diagnosis.defect } }),
     }),

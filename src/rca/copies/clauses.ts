@@ -18,7 +18,15 @@ import {
 import type { Finding } from './finding.ts';
 import type { Payload } from './payload.ts';
 import type { Removal, StoredCopy } from './stored-copies.ts';
-import { type Downtime, type Holding, isLoss, type Loss, type ProcessEnd, type Trail } from './trail.ts';
+import {
+  type Downtime,
+  type Holding,
+  isHeld,
+  isLoss,
+  type Loss,
+  type ProcessEnd,
+  type Trail,
+} from './trail.ts';
 import { NEVER, type Transfer } from './transfers.ts';
 
 /** The position of the code that made a call. Undefined for a native program. */
@@ -37,7 +45,7 @@ const DISCARDS: Readonly<Partial<Record<Removal, string>>> = {
   replaced: 'replacing',
 };
 const VALUE_CHARS_MAX = 24;
-/** An election that is this recent may explain a read. */
+/** An election or a message that is this recent may explain what a node did. */
 const RECENT_MS = 1000;
 
 /** `"write 3" on key 0`, or for a step of a transaction `the write of 3 on key 0 ("txn", op 12)` */
@@ -109,17 +117,25 @@ export class Clauses {
   losses(losses: readonly (readonly [node: string, loss: Loss])[]): string[] {
     const groups = new Map<string, string[]>();
     for (const [node, loss] of losses.toSorted(([, a], [, b]) => a.at - b.at)) {
-      const text = `${lossText(loss)} at ${this.#time(loss.at)}${this.#lossDetail(loss)}`;
+      const text = `${lossText(loss)} at ${this.#time(loss.at)}${this.#lossDetail(node, loss)}`;
       groups.set(text, [...(groups.get(text) ?? []), node]);
     }
     return [...groups].map(([text, nodes]) => `${nodesText(nodes, this.#trail.nodes)} ${text}`);
   }
 
-  #lossDetail(loss: Loss): string {
+  #lossDetail(node: string, loss: Loss): string {
     if (loss.state === 'lost') return ', when it was only in memory';
     const { path } = loss.copy.file;
     if (loss.removal === 'power') return `, because the write to ${path} was not synced`;
-    return loss.removal === 'name' ? `, because the name of ${path} was not synced` : this.#site(loss.at);
+    if (loss.removal === 'name') return `, because the name of ${path} was not synced`;
+    const trail = this.#trail;
+    const isReceipt = ({ from, to, received }: Transfer): boolean =>
+      to === node && from !== node && trail.nodes.includes(from) && received < loss.at;
+    const last = trail.transfers.findLast(isReceipt);
+    const isRecent =
+      last && trail.differences.msAt(loss.at) - trail.differences.msAt(last.received) < RECENT_MS;
+    const isPrompted = isRecent && loss.removal !== 'wipe' && !isHeld(trail.holding(last.from, last.sent));
+    return `${this.#site(loss.at)}${isPrompted ? `, after a message from ${last.from}, which lacked it` : ''}`;
   }
 
   /** What the node had of the write when the copies are counted. Empty if it had lost the write. */
@@ -164,17 +180,22 @@ export class Clauses {
     const isOnLink = (link: unknown): boolean =>
       Array.isArray(link) && link.includes(node) && senders.some((sender) => link.includes(sender));
     const fault = this.#faults.findLast((each) => {
-      if (each.atMs > differences.msAt(until) || (each.untilMs ?? NEVER) < differences.msAt(from))
-        return false;
+      if (each.atMs > differences.msAt(until)) return false;
       if (isFaultOfKind(each, 'pause')) return each.nodes.includes(node);
       return [injectedValue(this.#history, each).links].flat().some(isOnLink);
     });
     if (fault === undefined) return '';
-    const isOver = (fault.untilMs ?? NEVER) < differences.msAt(this.#finding.at);
-    const period = isOver
-      ? `from ${moment(fault.atMs)} to ${moment(fault.untilMs!)}`
-      : `that began at ${moment(fault.atMs)}`;
-    return `during the ${faultNoun(fault)} ${period}`;
+    const { atMs, untilMs } = fault;
+    const isOver = (untilMs ?? NEVER) < differences.msAt(this.#finding.at);
+    const name = `the ${faultNoun(fault)} ${isOver ? `from ${moment(atMs)} to ${moment(untilMs!)}` : `that began at ${moment(atMs)}`}`;
+    if ((untilMs ?? NEVER) >= differences.msAt(from)) return `during ${name}`;
+    // TCP waits ever longer between its retransmissions, so a link stays silent after a heal.
+    const healed = differences.momentAt(untilMs!);
+    const hasRecovered = this.#trail.transfers.some(
+      (each) =>
+        each.to === node && senders.includes(each.from) && each.received > healed && each.received < until,
+    );
+    return hasRecovered ? '' : `before their link had recovered from ${name}`;
   }
 
   /** A copy that a power failure took from the node in this downtime, although another copy survived. */

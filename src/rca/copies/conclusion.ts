@@ -17,6 +17,7 @@ type Defect = NonNullable<Cause['diagnosis']>;
 
 const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   lost: { stage: 'durable', defect: 'missing' },
+  forgotten: { stage: 'durable', defect: 'missing' },
   failover: { stage: 'replicated', defect: 'missing' },
   'former-leader-write': { stage: 'replicated', defect: 'out-of-order' },
   'former-leader-read': { stage: 'observed', defect: 'missing' },
@@ -29,7 +30,13 @@ const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   repeated: { stage: 'applied', defect: 'repeated' },
 };
 /** The decoded calls of one node cannot show whether another node had a copy at these stages. */
-const STAGES_OF_COPIES: readonly Diagnosis['stage'][] = ['durable', 'restored', 'observed', 'unknown'];
+const STAGES_OF_COPIES: readonly Diagnosis['stage'][] = [
+  'durable',
+  'restored',
+  'observed',
+  'returned',
+  'unknown',
+];
 const FAULTS_LISTED_MAX = 3;
 
 /** False if the experiments could not change the conclusion. */
@@ -46,6 +53,8 @@ export function isDecisive(
   if (diagnosis === undefined || diagnosis.stage === 'unknown') return true;
   const { kind, trail, leaders } = finding;
   if (kind === 'stale' || kind === 'applied-late' || kind === 'not-applied') return false;
+  // A read cannot have gone wrong by missing a write that its nodes had lost.
+  if (diagnosis.stage === 'returned') return kind === 'lost' || kind === 'forgotten';
   const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
   return diagnosis.stage === 'observed' || leaders.terms.length > 0 || storing.length > 1;
 }
@@ -73,12 +82,13 @@ export function conclusionOfCopies(
   };
 }
 
-/** If a node had the write and did not use it, only that node's log can say why. */
+/** If a node had the write and did not use it, only what it has logged since a fault may say why. */
 function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
-  if ((finding.kind !== 'not-applied' && finding.kind !== 'not-recovered') || finding.path?.later?.hasWrite)
-    return [];
-  const sinceMs = input.history.timeNsAt(finding.suspect.op) / 1e6;
-  const line = novelLogLine(input, { sinceMs, nodes: [finding.node] });
+  const isUnexplained = finding.kind === 'not-applied' || finding.kind === 'not-recovered';
+  if (!isUnexplained || finding.path?.later?.hasWrite) return [];
+  const readMs = finding.trail.differences.msAt(finding.at);
+  const fault = input.faults.findLast(({ atMs, nodes }) => atMs < readMs && nodes.includes(finding.node));
+  const line = fault && novelLogLine(input, { sinceMs: fault.atMs, nodes: [finding.node] });
   return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];
 }
 

@@ -23,16 +23,27 @@ export class Differences {
   readonly history: History;
   /** The first moment at which the two runs take different actions. Nothing is known from then on. */
   readonly end: number;
+  readonly #results: History;
   readonly #other: RecordedActions;
   readonly #historyMoments: readonly number[];
 
-  constructor({ history, actions }: RecordedActions, other: RecordedActions) {
-    this.actions = actions;
-    this.history = history;
+  /** With a baseline, the contents of two replays are compared, and the run gives only the moments. */
+  constructor(run: RecordedActions, other: RecordedActions, baseline: RecordedActions = run) {
+    const parting = run.actions.findIndex(
+      (action, at) => !isSameStep(action, other.actions[at]) || !isSameStep(action, baseline.actions[at]),
+    );
+    this.end = parting < 0 ? run.actions.length : parting;
+    this.actions = [...baseline.actions.slice(0, this.end), ...run.actions.slice(this.end)];
+    this.history = run.history;
+    this.#results = baseline.history;
     this.#other = other;
-    const parting = actions.findIndex((action, at) => !isSameStep(action, other.actions[at]));
-    this.end = parting < 0 ? actions.length : parting;
-    this.#historyMoments = actions.flatMap(({ kind }, at) => (kind === 'history' ? at : []));
+    this.#historyMoments = run.actions.flatMap(({ kind }, at) => (kind === 'history' ? at : []));
+  }
+
+  /** Whether the size of this action's data depends on the value. A message on `Env` has no size. */
+  isResizedAt(at: number): boolean {
+    const [own, other] = this.#dataAt(at);
+    return own?.length !== other?.length;
   }
 
   invokedAt(op: number): number {
@@ -109,7 +120,7 @@ export class Differences {
   isInResultOf(op: number): boolean {
     if (this.completedAt(op) >= this.end || this.history.outcomeOf(op) !== 'ok') return false;
     const completion = this.history.pairOf(op);
-    return !hasSameContent(this.history.valueAt(completion), this.#other.history.valueAt(completion));
+    return !hasSameContent(this.#results.valueAt(completion), this.#other.history.valueAt(completion));
   }
 }
 

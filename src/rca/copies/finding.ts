@@ -22,6 +22,8 @@ export type Mechanism =
       readonly election: NodeSpan;
       readonly node: string;
     }
+  /** The read used only nodes that lacked the write, and this one had lost it in a crash. */
+  | { readonly kind: 'forgotten'; readonly node: string }
   /** The read used only nodes that lacked the write. */
   | { readonly kind: 'stale' }
   /** The read's node had the write, and then this message brought the older value on its way. */
@@ -104,7 +106,10 @@ function badRead(facts: Facts): Mechanism | undefined {
   const election = others.length === 0 ? leaders.successorOf(source!, at) : undefined;
   if (election !== undefined) return { kind: 'former-leader-read', election, node: source! };
   const node = path.sources.find((each) => isHeld(trail.holding(each, at)));
-  if (node === undefined) return { kind: 'stale' };
+  if (node === undefined) {
+    const crashed = path.sources.find((each) => [trail.holding(each, at)].filter(isLoss).some(isByCrash));
+    return crashed === undefined ? { kind: 'stale' } : { kind: 'forgotten', node: crashed };
+  }
   const origin = returnOfOldValue(facts, node);
   if (origin !== undefined) return { kind: 'overwritten', node, origin };
   const downtime = trail.downtimesOf(node).findLast(({ until }) => until < at);

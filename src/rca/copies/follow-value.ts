@@ -15,7 +15,7 @@ import { type Evidence, evidenceOf, lastMomentOf } from './evidence.ts';
 import { type Finding, findingOf } from './finding.ts';
 import { laterReadIn, withLaterRead } from './later-read.ts';
 import { observedPath, pathOfRequest, pathOfResult, type ReadPath } from './read-path.ts';
-import { Renaming } from './renaming.ts';
+import { type RenamedPlan, Renaming } from './renaming.ts';
 import { returnedWrite, type Suspect, suspectedWrites } from './suspects.ts';
 import { Trail } from './trail.ts';
 import { type Transfer, transfersOf } from './transfers.ts';
@@ -95,14 +95,12 @@ class Experiments {
     if (holders.length === 0 || (path.isLocal && !holders.includes(path.response.from))) return path;
     const returned = returnedWrite(history, suspect);
     const { plan, scenario } = this.#reproduction;
-    const ofRequest = path.isLocal ? [plan] : this.#renaming.ofKey(observer!);
+    const ofRequest = path.isLocal ? [{ plan, isResized: false }] : this.#renaming.ofKey(observer!);
     const isRead = history.accessAt(observer!) === 'read';
     const extended = (each: Plan): Plan =>
       isRead ? withLaterRead(each, history, observer!, scenario.concurrency) : each;
-    for await (const [other, replay] of this.#replays(
-      returned ? this.#renaming.ofValue(returned, false) : ofRequest,
-      extended,
-    )) {
+    const plans = returned ? this.#renaming.ofValue(returned, false) : ofRequest;
+    for await (const [other, replay] of this.#replays(plans, extended)) {
       if (other.differences.end <= path.response.sent) continue;
       this.leaderships = replay.leaderships;
       const found = returned ? pathOfResult(path, returned.op, other) : pathOfRequest(path, other);
@@ -111,16 +109,26 @@ class Experiments {
     return path;
   }
 
+  /**
+   * A longer name moves the offsets of all later data, and each message that has such an offset would seem to
+   * hold the value. The replay with that name then serves as the baseline for one with another long name.
+   */
   async *#replays(
-    plans: Iterable<Plan>,
+    plans: Iterable<RenamedPlan>,
     complete: (plan: Plan) => Plan = (plan) => plan,
   ): AsyncGenerator<readonly [Trail, Replay]> {
-    let names = 0;
-    for (const plan of plans) {
+    const { nodes } = this.#run;
+    let [names, baseline]: [number, Replay | undefined] = [0, undefined];
+    for (const { plan, isResized } of plans) {
       if (names++ === NAMES_MAX || this.#replaysLeft-- <= 0) return;
       const replay = await this.#record({ ...this.#reproduction, plan: complete(plan) });
-      if (replay === null) this.#replaysLeft = 0;
-      else yield [new Trail(new Differences(this.#run, replay), this.#transfers, this.#run.nodes), replay];
+      if (replay === null) {
+        this.#replaysLeft = 0;
+        return;
+      }
+      const trail = new Trail(new Differences(this.#run, replay, baseline), this.#transfers, nodes);
+      if (isResized && baseline === undefined && trail.isResized) baseline = replay;
+      else yield [trail, replay];
     }
   }
 }

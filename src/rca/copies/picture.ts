@@ -56,11 +56,21 @@ function periodOf({ differences }: Trail, from: number, until: number): CopyPeri
 
 /** The copies of one file that follow each other without a gap make one period. */
 function heldCopies(trail: Trail, node: string): HeldCopy[] {
-  const memory = trail.memoryOf(node);
-  const periods: { file: string; written: number; synced: number; removed: number }[] = [];
-  for (const { file, written, synced, removed } of trail.filesOf(node)) {
+  // A program that discards the value from its last file no longer counts as a holder.
+  const discards = trail.filesOf(node).flatMap(({ removed }) => {
+    const holding = removed === NEVER ? undefined : trail.holding(node, removed);
+    return holding?.state === 'removed' ? holding.at : [];
+  });
+  const memory = trail.memoryOf(node).map(({ from, until }) => {
+    const discard = discards.find(
+      (at) => at > from && !trail.receiptsOf(node, until).some(({ received }) => received > at),
+    );
+    return { from, until: Math.min(until, discard ?? NEVER) };
+  });
+  const periods: { file: string; written: number; synced: number; removed: number; isMapped: boolean }[] = [];
+  for (const { file, written, synced, removed, isMapped } of trail.filesOf(node)) {
     const open = periods.findLast((each) => each.file === file.path && each.removed >= written);
-    if (open === undefined) periods.push({ file: file.path, written, synced, removed });
+    if (open === undefined) periods.push({ file: file.path, written, synced, removed, isMapped });
     else
       Object.assign(open, {
         synced: Math.min(open.synced, synced),
@@ -69,8 +79,13 @@ function heldCopies(trail: Trail, node: string): HeldCopy[] {
   }
   return [
     ...memory.map(({ from, until }): HeldCopy => ({ state: 'memory', ...periodOf(trail, from, until) })),
-    ...periods.flatMap(({ file, written, synced, removed }): HeldCopy[] => [
-      { state: 'written', file, ...periodOf(trail, written, Math.min(synced, removed)) },
+    ...periods.flatMap(({ file, written, synced, removed, isMapped }): HeldCopy[] => [
+      {
+        state: 'written',
+        file,
+        ...periodOf(trail, written, Math.min(synced, removed)),
+        ...(isMapped && { isMapped }),
+      },
       ...(synced === NEVER ? [] : [{ state: 'durable' as const, file, ...periodOf(trail, synced, removed) }]),
     ]),
   ];

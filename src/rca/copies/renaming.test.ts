@@ -13,7 +13,7 @@ function renamed(entries, write, { key = 0, isId = false } = {}) {
     history.append({ ...op, type, timeNs: 2 * i + 1 });
   }
   const renaming = new Renaming(planOf(history, entries.length), history, entries.length);
-  const [plan] = renaming.ofValue(findPayload(history, 2 * write, key), isId);
+  const [{ plan }] = renaming.ofValue(findPayload(history, 2 * write, key), isId);
   return plan.ops.map(({ value }) => value);
 }
 

@@ -8,6 +8,12 @@ import { hasSameContent } from './same-content.ts';
 const SIZE_STEPS = [24, 64, 128, 256, 8192, 16_384, 32_768, 65_536, 2 ** 21, 2 ** 28, 2 ** 31];
 const DISTANCE_MAX = 2000;
 
+export interface RenamedPlan {
+  readonly plan: Plan;
+  /** Whether the common encodings of the new name are longer or shorter than those of the old one. */
+  readonly isResized: boolean;
+}
+
 export class Renaming {
   readonly #plan: Plan;
   readonly #history: History;
@@ -41,7 +47,7 @@ export class Renaming {
    * succeeded because of the value, such as a cas that expects it, get the new value too. With `isId`, so
    * do the client's repeats of the write.
    */
-  *ofValue(write: Payload, isId: boolean): Generator<Plan> {
+  *ofValue(write: Payload, isId: boolean): Generator<RenamedPlan> {
     if (!this.#positions.has(write.op)) return;
     const onKey = this.#plan.ops.filter(({ key = write.key }) => key === write.key);
     const places = [write, ...this.#references(write, isId)];
@@ -51,17 +57,20 @@ export class Renaming {
         const position = this.#positions.get(op)!;
         ops[position] = { ...ops[position]!, value: withLeaf(ops[position]!.value, path, name) };
       }
-      yield { ...this.#plan, ops };
+      yield { plan: { ...this.#plan, ops }, isResized: sizeOf(name) !== sizeOf(write.value) };
     }
   }
 
   /** Plans in which the operation uses a key that nothing has written. */
-  *ofKey(op: number): Generator<Plan> {
+  *ofKey(op: number): Generator<RenamedPlan> {
     const [position, key] = [this.#positions.get(op), this.#history.keyAt(op)];
     if (position === undefined || key === undefined) return;
     const { ops } = this.#plan;
     for (const name of unusedLike(key, new Set(ops.flatMap((each) => each.key ?? []))))
-      yield { ...this.#plan, ops: ops.with(position, { ...ops[position]!, key: name }) };
+      yield {
+        plan: { ...this.#plan, ops: ops.with(position, { ...ops[position]!, key: name }) },
+        isResized: sizeOf(name) !== sizeOf(key),
+      };
   }
 
   #references(write: Payload, isId: boolean): Pick<Payload, 'op' | 'path'>[] {
@@ -88,8 +97,8 @@ function* unusedLike(value: Leaf, used: ReadonlySet<Leaf>): Generator<Leaf> {
     .flat()
     .flatMap((step) => shifted(value, step) ?? [])
     .filter((each) => !used.has(each));
-  yield* neighbours.filter((each) => sizeOf(each) === sizeOf(value));
-  yield* neighbours.filter((each) => sizeOf(each) !== sizeOf(value));
+  for (const size of new Set([sizeOf(value), ...neighbours.map(sizeOf)]))
+    yield* neighbours.filter((each) => sizeOf(each) === size);
 }
 
 /** A number keeps its sign, and a text keeps all but its trailing digits or its last letter. */

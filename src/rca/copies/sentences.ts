@@ -1,24 +1,13 @@
 /** The sentences for a finding: the acknowledgement, what became of the copies, and the read. */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
-import { nodesText, sentence } from '../conclusion/wording/phrases.ts';
+import { listed, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 
-const HEADLINES: Readonly<Record<KnownFinding['kind'], string>> = {
-  lost: 'Every copy of a write was lost',
-  failover: 'A node that lacked a write became the leader',
-  'former-leader-write': 'A former leader accepted a write that its successor lacked',
-  'former-leader-read': 'A former leader answered a read',
-  stale: 'A read used only nodes that lacked a write',
-  overwritten: 'An older value arrived after a newer write',
-  'not-recovered': 'A restarted node answered without a write that was on its disk',
-  'applied-late': 'A node answered a read before it had applied a write that it had received',
-  'not-applied': 'A node answered without a write that it had received',
-  rejected: 'A write took effect although it was reported as failed',
-  repeated: 'A write was delivered and stored twice',
-};
+/** The clauses of a longer sentence become sentences of their own. */
+const SENTENCE_CHARS_MAX = 200;
 const NOT_APPLIED = 'the copies do not show why the node did not use the write';
 
 export function findingSentences(
@@ -27,9 +16,39 @@ export function findingSentences(
   siteOf: SiteOf,
 ): string[] {
   const [opening, ...others] = clausesOf(finding, new Clauses(finding, faults, siteOf));
-  return [[`${HEADLINES[finding.kind]}: ${opening!.join('')}`], ...others]
+  return [[headlineOf(finding)], [opening!.join('')], ...others]
     .filter((clauses) => clauses.length > 0)
-    .map((clauses) => sentence(clauses.join('; '), finding.trail.nodes));
+    .flatMap((clauses) => (clauses.join('; ').length > SENTENCE_CHARS_MAX ? clauses : clauses.join('; ')))
+    .map((text) => sentence(text, finding.trail.nodes));
+}
+
+function headlineOf(finding: KnownFinding): string {
+  switch (finding.kind) {
+    case 'lost':
+      return 'Every copy of a write was lost';
+    case 'forgotten':
+      return `${finding.node} lost a write in a crash, and then served a read without it`;
+    case 'failover':
+      return `${finding.election.node} became the leader although it lacked a write`;
+    case 'former-leader-write':
+      return `The former leader ${finding.node} accepted a write that its successor lacked`;
+    case 'former-leader-read':
+      return `The former leader ${finding.node} served a read`;
+    case 'stale':
+      return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
+    case 'overwritten':
+      return `An older value reached ${finding.node} after a newer write`;
+    case 'not-recovered':
+      return `After a restart, ${finding.node} served a read without a write that was on its disk`;
+    case 'applied-late':
+      return `${finding.node} served a read before it had applied a write that it had received`;
+    case 'not-applied':
+      return `${finding.node} served a read without a write that it had received`;
+    case 'rejected':
+      return 'A write took effect although it was reported as failed';
+    case 'repeated':
+      return `A write was delivered to ${finding.node} twice, and stored twice`;
+  }
 }
 
 /** One list of clauses for each sentence. */
@@ -62,6 +81,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const absence = isHeld(trail.holding(finding.node, at)) ? [] : say.state(finding.node);
       return [[say.exposure()], [rivalry, ...absence], say.read()];
     }
+    case 'forgotten':
     case 'stale':
       return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
     case 'overwritten': {

@@ -139,6 +139,13 @@ export class Trail {
       : undefined;
   }
 
+  /** Whether the size of a node's file, or of its messages to other nodes, depends on the value. */
+  get isResized(): boolean {
+    const sends = this.carriers.filter(({ from, to }) => this.#files.has(from) && this.#files.has(to));
+    const writes = this.nodes.flatMap((node) => this.filesOf(node).map(({ written }) => written));
+    return [...sends.map(({ sent }) => sent), ...writes].some((at) => this.differences.isResizedAt(at));
+  }
+
   get hasMappedCopy(): boolean {
     return this.nodes.some((node) => this.filesOf(node).some(({ isMapped }) => isMapped));
   }

@@ -70,7 +70,11 @@ function heldPhrases(copy: HeldCopy, held: readonly HeldCopy[], marks: readonly 
   const isFirst = !held.some((other) => other.fromMs < fromMs);
   const start = {
     memory: phrase(isFirst ? 'received' : 'in memory again', fromMs),
-    written: phrase(`wrote ${file}`, fromMs, isSynced ? '' : ', not synced'),
+    written: phrase(
+      `${copy.isMapped ? 'had written' : 'wrote'} ${file}`,
+      fromMs,
+      isSynced ? '' : ', not synced',
+    ),
     durable: phrase(`synced ${file}`, fromMs),
   }[state];
   if (untilMs === null || isSynced || marks.some(({ kind, atMs }) => kind === 'lost' && atMs === untilMs))

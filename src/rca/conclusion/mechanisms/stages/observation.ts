@@ -105,7 +105,8 @@ function ownQueries({ calls, node, responded }: Request): Call[] {
       call.node === node &&
       call.sent < responded &&
       call.protocol !== 'file' &&
-      (call.kind === 'read' || call.protocol === 'other'),
+      // Both ends of a connection within one node look alike, so an undecoded message may be a reply.
+      (call.kind === 'read' || (call.protocol === 'other' && call.peer !== node)),
   );
 }
 
