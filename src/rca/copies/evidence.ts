@@ -18,6 +18,7 @@ export function evidenceOf(suspect: Suspect, trail: Trail): Evidence | undefined
   const { op, observer, symptom } = suspect;
   const { end } = differences;
   if (trail.nodes.every((node) => trail.receiptsOf(node, end).length === 0)) return undefined;
+  if (hasLeftNodes(trail)) return undefined;
   const isSeen = observer !== undefined && differences.isInResultOf(observer);
   if (isSeen !== (symptom === 'extra')) return undefined;
   const invoked = observer === undefined ? NEVER : differences.invokedAt(observer);
@@ -28,6 +29,14 @@ export function evidenceOf(suspect: Suspect, trail: Trail): Evidence | undefined
   // After the runs have parted ways, only a value that no longer exists is known to stay absent.
   if (at < lastMomentOf(trail, observer) && !trail.isGone(at)) return undefined;
   return { suspect, trail, exposure: { op: exposer ?? op, response }, at };
+}
+
+/** A service that a node calls, such as Maelstrom's `lin-kv`, may keep a copy that the trail does not have. */
+function hasLeftNodes({ nodes, carriers, transfers }: Trail): boolean {
+  const channels = new Set(carriers.flatMap(({ to, channel }) => (nodes.includes(to) ? [] : channel)));
+  return [...channels].some((each) =>
+    nodes.includes(transfers.find(({ channel }) => channel === each)!.from),
+  );
 }
 
 /** The moment up to which the two runs must take the same actions. */

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { History } from '../../core/history/history.ts';
+import { Differences } from './differences.ts';
+import { evidenceOf } from './evidence.ts';
+import { Trail } from './trail.ts';
+import { transfersOf } from './transfers.ts';
+
+/** The client c0 writes the value to n1, which passes it on to `peer` and acknowledges it. */
+function recorded(value, peer) {
+  const history = new History();
+  history.append({ process: 0, type: 'invoke', f: 'write', value, timeNs: 0 });
+  history.append({ process: 0, type: 'ok', f: 'write', value, timeNs: 1 });
+  const hops = [
+    ['c0', 'n1', value],
+    ['n1', peer, value],
+    ['n1', 'c0', 'ok'],
+  ];
+  const messages = hops.flatMap(([node, to, message], id) => [
+    { kind: 'message', node, id, peer: to, message, operation: 0 },
+    { kind: 'delivery', node: to, id },
+  ]);
+  const actions = [{ kind: 'history' }, ...messages, { kind: 'history' }, { kind: 'log', node: 'n1' }];
+  return { history, actions: actions.map((action, timeNs) => ({ ...action, timeNs })) };
+}
+
+function evidence(peer) {
+  const run = recorded(1, peer);
+  const trail = new Trail(new Differences(run, recorded(2, peer)), transfersOf(run.actions), ['n1', 'n2']);
+  return evidenceOf({ op: 0, symptom: 'missing' }, trail);
+}
+
+it('has the acknowledgement of a value that has stayed among the nodes', () => {
+  expect(evidence('n2').exposure.response).toMatchObject({ from: 'n1', to: 'c0' });
+});
+
+it('is missing if a service may have a copy', () => {
+  expect(evidence('lin-kv')).toBeUndefined();
+});
