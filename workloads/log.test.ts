@@ -34,6 +34,30 @@ describe('workload log', () => {
     }
   });
 
+  it.each([
+    [100, true],
+    [Infinity, false],
+  ])('a drain that cannot pass a message for %d s is valid: %s', (stallS, expected) => {
+    const service = new LogService();
+    const pollCounts = new Map<number, number>();
+    let untilNs: number | undefined;
+    const respond = (op, process, timeNs) => {
+      if (op.value?.seek) pollCounts.set(process, 0);
+      if (op.f !== 'poll' || !pollCounts.has(process)) return service.respond(op, process);
+      untilNs ??= timeNs + stallS * 1e9;
+      pollCounts.set(process, pollCounts.get(process) + 1);
+      const isBlocked = pollCounts.get(process) > 1 && timeNs < untilNs;
+      return isBlocked ? { type: 'info', error: 'timeout', latencyNs: 5e9 } : service.respond(op, process);
+    };
+    const history = runAgainst(log, respond, { ...SHORT_RUN, passesHistory: true });
+    const { valid, results } = checkHistory(log, history, { ...SHORT_RUN, recoveryS: 10 });
+    expect(valid).toBe(expected);
+    expect(results.availability.anomalies.map(({ type }) => type)).toEqual(
+      valid ? [] : ['partly-unavailable'],
+    );
+    expect(history.timeNsAt(history.length - 1)).toBeLessThan(160e9);
+  });
+
   const bugs: readonly [LogBug, string][] = [
     ['loses', 'inconsistent-offsets'],
     ['doubles', 'duplicate'],

@@ -25,6 +25,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { overdueStall, withDrainProgress } from './shared/stalled-drain.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 4;
@@ -102,6 +103,8 @@ class LogOperations implements Generator {
 
 interface DrainState {
   readonly keys: readonly number[];
+  /** Whether the drains have proven that they cannot reach the end. */
+  isStalled(): boolean;
   readonly isAssigned: boolean;
   /** Whether one of its operations is in flight. */
   readonly isInFlight: boolean;
@@ -119,6 +122,8 @@ class Drain implements Generator {
   op(context: Context): Asked {
     const { keys, isAssigned, notBeforeNs } = this.#state;
     if (context.timeNs < notBeforeNs) return notBeforeNs;
+    // A failure usually ends the process, and its successor starts unassigned.
+    if (!isAssigned && this.#state.isStalled()) return null;
     const assign = { f: 'assign', value: { keys, seek: 'beginning' } };
     const next = this.#with({ isInFlight: true });
     return nextOpThen(isAssigned ? { f: 'poll', value: POLL } : assign, context, next);
@@ -200,8 +205,10 @@ const logWorkload: Workload = {
     },
   ],
   generator: (options) => new LogOperations(keysOf(options)),
-  finalGenerator(options) {
-    const start = { keys: keysOf(options), isAssigned: false, isInFlight: false, notBeforeNs: 0 };
+  finalGenerator(options, history) {
+    const isStalled = (): boolean =>
+      history !== undefined && overdueStall(history, options.recoveryS ?? 0) !== undefined;
+    const start = { keys: keysOf(options), isStalled, isAssigned: false, isInFlight: false, notBeforeNs: 0 };
     const drains = eachProcess(new Drain(start));
     return timeLimit(
       FINAL_NS,
@@ -209,7 +216,12 @@ const logWorkload: Workload = {
     );
   },
   simplifiers: [fewerSteps('send', 'txn')],
-  checkers: (options) => [log({ pollsCommit: true }), ...standardCheckers(options)],
+  checkers: (options) => [
+    log({ pollsCommit: true }),
+    ...standardCheckers(options).map((each) =>
+      each.name === 'availability' ? withDrainProgress(each) : each,
+    ),
+  ],
 };
 
 export default logWorkload;

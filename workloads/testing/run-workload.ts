@@ -74,7 +74,7 @@ export function runAgainst(
       if (isLoad && draw.chance(REJECTED_RATIO)) return { type: 'fail', error: 'unavailable', latencyNs };
       const completion = respond(op, process, timeNs);
       if (isLoad && draw.chance(LOST_RATIO)) return { type: 'info', error: 'timeout', latencyNs };
-      return { ...completion, latencyNs };
+      return { latencyNs, ...completion };
     },
   });
 }

@@ -1,0 +1,107 @@
+/**
+ * Finds a final drain of the `log` workload that cannot reach the end of the log. Take a partition whose
+ * transaction never ends. A consumer polls the messages before it, times out at the next poll, and is replaced
+ * by a consumer that starts from the beginning and does the same. Every second poll succeeds, so the drain
+ * shows no outage by its responses, although it gets no further.
+ */
+import { eachMicroOp } from '../../checkers/log/micro-ops.ts';
+import {
+  type Anomaly,
+  type Checker,
+  type History,
+  isDeliberate,
+  isUnsent,
+  NS_PER_MS,
+  NS_PER_S,
+  responseKind,
+  seconds,
+} from '../../src/index.ts';
+
+/** A correct log may withhold messages until a transaction times out, and defaults take up to two minutes. */
+const STALL_S_MIN = 130;
+const FAILURES_MIN = 3;
+const WITNESS_OPS_MAX = 8;
+
+/** The operations that have failed since the drain last received a new message. */
+interface Stall {
+  readonly invocations: readonly number[];
+  readonly fromNs: number;
+  readonly untilNs: number;
+}
+
+/** The first invocation of the drain, or the length of the history if it does not end with one. */
+function drainIndex(history: History): number {
+  let first = history.length;
+  for (let i = history.length - 1; i >= 0; i--) {
+    const f = history.fAt(i);
+    if (!history.isClient(i) || (f !== 'assign' && f !== 'poll')) break;
+    const isSeek = f === 'assign' && (history.valueAt(i) as { seek?: string } | null)?.seek === 'beginning';
+    if (isSeek && history.typeAt(i) === 'invoke') first = i;
+  }
+  return first;
+}
+
+function polledMessages(value: unknown): string[] {
+  const messages: string[] = [];
+  const polled = (key: unknown, message: unknown): void => void messages.push(JSON.stringify([key, message]));
+  eachMicroOp(value, { polled, sent() {}, pollBegins() {}, rebalanced() {} });
+  return messages;
+}
+
+/** Undefined unless the history ends with a stall that is too long, and no consumer has reached the end. */
+export function overdueStall(history: History, boundS: number): Stall | undefined {
+  const first = drainIndex(history);
+  const received = new Set<string>();
+  let invocations: number[] = [];
+  for (let i = first; i < history.length; i++) {
+    const [type, error] = [history.typeAt(i), history.errorAt(i)];
+    if (type === 'invoke' || history.pairOf(i) < first || isUnsent(error) || error === 'run-ended') continue;
+    if (!isDeliberate(responseKind(type, error))) invocations.push(history.pairOf(i));
+    if (type !== 'ok' || history.fAt(i) !== 'poll') continue;
+    const [messages, countBefore] = [polledMessages(history.valueAt(i)), received.size];
+    if (messages.length === 0) return undefined;
+    for (const message of messages) received.add(message);
+    if (received.size > countBefore) invocations = [];
+  }
+  if (invocations.length < FAILURES_MIN) return undefined;
+  const fromNs = history.timeNsAt(history.pairOf(invocations[0]!));
+  const untilNs = history.timeNsAt(invocations.at(-1)!);
+  const isOverdue = untilNs - fromNs >= Math.max(STALL_S_MIN, boundS) * NS_PER_S;
+  return isOverdue ? { invocations, fromNs, untilNs } : undefined;
+}
+
+function anomalyOf({ invocations, fromNs, untilNs }: Stall): Anomaly {
+  return {
+    type: 'partly-unavailable',
+    message:
+      `the final polls got no new message for ${seconds(untilNs - fromNs)} from ${seconds(fromNs)} on, ` +
+      `and ${invocations.length} attempts to reach the end of the log failed, with no fault active`,
+    ops: invocations.slice(0, WITNESS_OPS_MAX),
+    span: { fromNs, untilNs },
+    detail: { sinceMs: fromNs / NS_PER_MS, untilMs: untilNs / NS_PER_MS, asked: invocations.length },
+  };
+}
+
+/** Makes the checker `availability` report an overdue stall too. */
+export function withDrainProgress(checker: Checker): Checker {
+  const { configuration } = checker;
+  return {
+    ...checker,
+    ...(configuration && {
+      configuration: {
+        ...configuration,
+        recreate: (changed) => withDrainProgress(configuration.recreate(changed)),
+      },
+    }),
+    check(history, context) {
+      const result = checker.check(history, context);
+      const isHealed = context.faults.every(({ untilMs }) => untilMs !== null);
+      const boundS = Number(result.stats?.boundMs ?? 0) / 1000;
+      const stall = isHealed && result.valid !== false && overdueStall(history, boundS);
+      if (!stall) return result;
+      const { excuse: _excuse, ...unexcused } = result;
+      const anomaly = anomalyOf(stall);
+      return { ...unexcused, valid: false, summary: anomaly.message, anomalies: [anomaly] };
+    },
+  };
+}
