@@ -63,3 +63,12 @@ it.each([
   queue.take(60);
   expect(queue.failures([result])).toEqual([{ ...LOST, realSeeds, hasRecurred }]);
 });
+
+it.each([
+  ['has failed once', [[10], 1], 2],
+  ['fails seldom', [[10], 3], 3],
+  ['has only violated an invariant', [[], 1, 10], 4],
+])('a lead that %s ends a seed whose rounds keep passing', (_, lead, roundCount) => {
+  const queue = queueOf(lead);
+  expect([queue.outranks(0, 60, roundCount - 1), queue.outranks(0, 60, roundCount)]).toEqual([false, true]);
+});

@@ -4,7 +4,7 @@ import type { ScoutedFailure } from '../../views/scout.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import { failureRate, type Lead, type SimulatedAnomaly } from './lead.ts';
 
-/** Each real attempt of a lead's scenario makes another one less promising by this factor. */
+/** Each real attempt of a scenario, and each round of a seed, makes another less promising by this factor. */
 const ATTEMPT_DISCOUNT = 0.6;
 /** A lead that has only violated an invariant is worth one attempt. */
 const PRIORITY_MIN = 0.15;
@@ -34,11 +34,15 @@ export class LeadQueue {
     this.#ownSeedCount++;
   }
 
-  /** Whether a lead is waiting that is worth more than the rest of this running seed. */
-  outranks(seed: number, leftS: number): boolean {
+  /**
+   * Whether a lead is waiting that is worth more than the rest of this running seed. A cluster keeps its
+   * settings, so each of its rounds that passes makes it likelier that they hide the bug.
+   */
+  outranks(seed: number, leftS: number, roundCount = 1): boolean {
     const running = this.#attempts.get(seed)?.priority ?? OWN_PRIORITY;
     const lead = this.#due(leftS);
-    return lead !== undefined && this.#priority(lead) >= running + URGENT_MARGIN;
+    const priorityMin = (running + URGENT_MARGIN) * ATTEMPT_DISCOUNT ** (roundCount - 1);
+    return lead !== undefined && this.#priority(lead) >= priorityMin;
   }
 
   /** The scenario to run next, with a seed that has failed in the simulator. */

@@ -105,8 +105,13 @@ export class Scout {
 
   /** The job ends after a round if a better lead is waiting, and would still fit into the budget. */
   #yielding(job: SeedJob): SeedJob {
-    const mayBeginRound = (): boolean =>
-      !this.#queue.outranks(seedOf(job.spec), this.#soak.budget.leftMs / 1000 - OVERHEAD_S);
+    let roundCount = 1;
+    const mayBeginRound = (): boolean => {
+      const leftS = this.#soak.budget.leftMs / 1000 - OVERHEAD_S;
+      if (this.#queue.outranks(seedOf(job.spec), leftS, roundCount)) return false;
+      roundCount++;
+      return true;
+    };
     return { ...job, mayBeginRound };
   }
 
