@@ -6,8 +6,8 @@
  * `FAULTLINE_BASELINE` is another built checkout, which soaks the same bugs. Results are cached for each
  * build, together with the runs of each soak that has not ended as it should.
  *
- * `FAULTLINE_BUDGET` has the seconds for each bug. With `FAULTLINE_SCOUT=off` its soak has `--no-scout`, and
- * with `both` it has one soak of each kind.
+ * `FAULTLINE_BUDGET` has the seconds for each soak. With `FAULTLINE_SCOUT=off` the soak of a bug has
+ * `--no-scout`, and with `both` a bug has one soak of each kind.
  */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,9 @@ import path from 'node:path';
 import { Catalog } from '../../src/catalog.ts';
 import { EXIT } from '../../src/core/verdict/verdict.ts';
 import docker from '../../src/deployments/docker.ts';
+import type { SoakFaultTime } from '../../src/views/fault-time.ts';
 import type { ScoutSummary } from '../../src/views/scout.ts';
+import type { RecipeCoverage } from '../../src/views/search.ts';
 import { PROJECT } from '../paths.ts';
 import { drawnBugs } from './docker-bugs/draw.ts';
 import { type ReportedAnomaly, showsBug } from './docker-bugs/finding.ts';
@@ -24,7 +26,8 @@ import { runMetered } from './shared/metered-command.ts';
 import { selected } from './shared/parts.ts';
 import { cached, summaryOf } from './shared/resumable.ts';
 
-const BUDGETS_S = { bug: Number(process.env.FAULTLINE_BUDGET ?? 120), correct: 600 } as const;
+const { FAULTLINE_BUDGET } = process.env;
+const BUDGETS_S = { bug: Number(FAULTLINE_BUDGET ?? 120), correct: Number(FAULTLINE_BUDGET ?? 600) } as const;
 const SALT = process.env.FAULTLINE_SALT ?? '';
 const RESULTS = 'docker-bugs';
 
@@ -56,6 +59,8 @@ interface SoakOutput {
   readonly totals?: { readonly seeds: number };
   readonly seed?: number;
   readonly scout?: ScoutSummary;
+  readonly recipes?: readonly RecipeCoverage[];
+  readonly faultTime?: SoakFaultTime;
 }
 
 interface Measurement {
@@ -91,7 +96,8 @@ async function measureSoak(subject: Subject, contender: Contender, cwd: string):
   const { exitCode, stdout, all } = await runMetered({ root, cwd }, [...args, ...flags]);
   const wallS = (performance.now() - startMs) / 1000;
   writeFileSync(path.join(cwd, 'output.txt'), all);
-  const { reasons = [], anomalies = [], error, totals, seed, scout } = JSON.parse(stdout) as SoakOutput;
+  const output = JSON.parse(stdout) as SoakOutput;
+  const { reasons = [], anomalies = [], error, totals, seed, scout } = output;
   // A lost engine says nothing about the build, so it must not be cached as a miss.
   if (error !== undefined) await checkEngine();
   const isOtherFailure = exitCode === EXIT.invalid && !showsBug(anomalies, caughtBy);
@@ -107,9 +113,16 @@ async function measureSoak(subject: Subject, contender: Contender, cwd: string):
     wallS,
     seeds: totals?.seeds ?? 0,
     simulatedSeeds: scout?.seeds ?? 0,
+    ...(bug === undefined && effortOf(output)),
   };
   const reason = error?.message ?? reasons[0] ?? 'valid';
   return { figures, reason: isExpected ? reason : `${reason}; see ${cwd}` };
+}
+
+/** A recipe counts only if one of its seeds or rounds has tested something. */
+function effortOf({ recipes = [], faultTime }: SoakOutput): Row['figures'] {
+  const tried = recipes.filter((each) => each.seeds > each.unknownSeeds && each.missedPurpose === undefined);
+  return { recipes: tried.length, underFaultsRatio: faultTime?.underFaultsRatio ?? 0 };
 }
 
 async function checkEngine(): Promise<void> {
