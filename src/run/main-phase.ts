@@ -44,6 +44,10 @@ export interface MainPhaseOptions {
   readonly endsWithFaults?: boolean;
   /** Set if a recovery period ends once the system has recovered. */
   readonly short?: ShortRecovery | undefined;
+  /** Called at each poll once the time limit has passed and the faults are healed. */
+  readonly onRecovery?: (() => void) | undefined;
+  /** Polled in the recovery period, once an operation has succeeded. True ends the phase. */
+  readonly hasFailed?: (() => boolean) | undefined;
   /** The nemeses that get make-up faults while they are unproven. */
   readonly required: readonly Nemesis[];
   /** A pause, a skew or a disk fault that is shorter proves nothing. A make-up fault must be longer. */
@@ -88,7 +92,11 @@ export class MainPhase extends Combinator {
       const state = { ...this.#state, faults: null, loadEndNs };
       return new MainPhase({ ...this.#options, endsWithFaults: false }, state).op(context);
     }
-    if (fault === null && short !== undefined && this.#isRecovering(context)) {
+    const isRecovery = fault === null && this.#isRecoveryPeriod(context);
+    if (isRecovery) this.#options.onRecovery?.();
+    const isRecovering = isRecovery && this.#state.hasRecovered;
+    if (isRecovering && this.#options.hasFailed?.()) return null;
+    if (isRecovering && short !== undefined) {
       if (short.hasRecovered && this.#nextAttempt() !== -1) return this.#extend(context);
       const next = short.next(context.timeNs, this.#regularEndNs(context));
       if (next !== 'load') return next === 'end' ? null : next;
@@ -141,10 +149,10 @@ export class MainPhase extends Combinator {
   }
 
   /** Whether the time limit has passed, given that no fault is left to inject or heal. */
-  #isRecovering(context: Context): boolean {
-    const { stage, loadEndNs, hasRecovered } = this.#state;
+  #isRecoveryPeriod(context: Context): boolean {
+    const { stage, loadEndNs } = this.#state;
     const isDue = context.timeNs >= loadEndNs - this.#options.recoveryNs;
-    return stage === 'regular' && isDue && hasRecovered && context.isFree(NEMESIS_THREAD);
+    return stage === 'regular' && isDue && context.isFree(NEMESIS_THREAD);
   }
 
   #nextAttempt(): number {

@@ -21,6 +21,8 @@ export interface Progress {
   pending?(): { readonly f: string; readonly timeNs: number } | undefined;
   /** Names the latest round that has begun, if any. */
   roundName?(): string | undefined;
+  /** Whether the run has reached its recovery period. */
+  isPastFaults?(): boolean;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
   /** Set while the faults that are due wait for the system. */

@@ -7,7 +7,7 @@ import type { Catalog } from '../catalog.ts';
 import { lastHealMs } from '../core/faults/fault-record.ts';
 import { clientRequests, showsProgress } from '../core/liveness/requests.ts';
 import { isSimulated, type RecoveryPeriod, type Scenario } from '../core/scenario.ts';
-import { NS_PER_S } from '../core/time.ts';
+import { NS_PER_MS, NS_PER_S } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
@@ -39,8 +39,7 @@ export class RecoveryExtension {
     catalog: Catalog,
   ): Promise<RecoveryExtension> {
     const checks = new Map<number, Checks>();
-    // Only a real run is checked during its last period.
-    for (const { recoveryS } of [scenario, ...(isSimulated(scenario) ? periods.slice(0, -1) : periods)]) {
+    for (const { recoveryS } of [scenario, ...periods]) {
       const bounded = { ...scenario, recoveryS };
       const checkers = await checkersOf(bounded, catalog);
       checks.set(recoveryS, await loadChecks({ scenario: bounded, checkers, isExternal }, catalog));
@@ -80,6 +79,15 @@ export class RecoveryExtension {
     const checks = this.#checks.get(run.scenario.recoveryS)!;
     const { results } = analyze({ ...run, checks, observed: run.results });
     return finalAnomalies({ ...run, results }, this.#checkersOf(run)).length > 0;
+  }
+
+  /** Whether the run has had its longest period, and nothing has been served since its last heal. */
+  hasOutlastedAllPeriods(run: RunSoFar): boolean {
+    if (this.#periodAfterLoad(run) !== undefined) return false;
+    const healedNs = lastHealMs(run.faults) * NS_PER_MS;
+    const responses = clientRequests(run.history).filter(showsProgress);
+    if (responses.some(({ invokedNs }) => invokedNs >= healedNs)) return false;
+    return runCheckers(this.#checkersOf(run).filter(findsOutages), run).some(({ valid }) => valid === false);
   }
 
   /**

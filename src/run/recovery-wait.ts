@@ -16,13 +16,14 @@ import { isExternal, leaderEvidence, nodeResults, type System } from './system.t
 import { verdictOfRun } from './verdict.ts';
 
 const NO_FINAL_READS = 'the run skipped its final reads, because it had already failed';
+const NO_RECOVERY = 'the run skipped its recovery period, because it had already failed';
 
 export interface WaitOptions extends RoundOptions {
   /** The periods to which the run may extend its recovery while it fails, the shortest first. */
   readonly longerRecoveries?: readonly RecoveryPeriod[];
   /** Called at each such extension, with the run so far and the checks that it has failed. */
   onExtend?(soFar: TimedRecord & Reasoned & { readonly counts: Counts }): void;
-  /** With `longerRecoveries`: the run skips its final reads if it has a final anomaly before them. */
+  /** With `longerRecoveries`: the run skips its recovery period and its final reads once it has failed. */
   readonly endsAtFailure?: boolean | undefined;
 }
 
@@ -34,6 +35,8 @@ export class RecoveryWait {
   readonly #system: System;
   readonly #options: WaitOptions;
   readonly #extension: RecoveryExtension | undefined;
+  /** Undefined until the run has been checked at that point. */
+  #hasFailedUnderFaults: boolean | undefined;
   #hasFailedEarly: boolean | undefined;
 
   static async create(system: System, options: WaitOptions): Promise<RecoveryWait> {
@@ -70,6 +73,7 @@ export class RecoveryWait {
 
   /** Why the run is not whole, if it has skipped its final reads or required rounds. */
   get incomplete(): string | undefined {
+    if (this.#hasFailedUnderFaults) return NO_RECOVERY;
     if (this.#hasFailedEarly) return NO_FINAL_READS;
     return this.#options.requiresAllRounds ? this.rounds?.omission : undefined;
   }
@@ -80,11 +84,22 @@ export class RecoveryWait {
     return endNs === undefined || this.periods.isExtended ? {} : { shortRecoveryEndNs: endNs };
   }
 
+  skipsRecovery(): boolean {
+    if (!this.#endsAtFailure) return false;
+    this.#hasFailedUnderFaults ??= this.#hasFinalAnomaly();
+    return this.#hasFailedUnderFaults;
+  }
+
+  /** The final reads of a system that is down would only wait for their own limit, which may be minutes. */
   skipsFinalReads(): boolean {
-    const { endsAtFailure, longerRecoveries = [] } = this.#options;
-    if (this.#extension === undefined || !endsAtFailure || longerRecoveries.length === 0) return false;
-    this.#hasFailedEarly ??= this.#hasFinalAnomaly();
+    if (!this.#endsAtFailure) return false;
+    this.#hasFailedEarly ??= this.#hasFailedUnderFaults || this.#hasFinalAnomaly() || this.#staysDown();
     return this.#hasFailedEarly;
+  }
+
+  get #endsAtFailure(): boolean {
+    const { endsAtFailure = false, longerRecoveries = [] } = this.#options;
+    return this.#extension !== undefined && endsAtFailure && longerRecoveries.length > 0;
   }
 
   /** The scenario by which the run is checked, once it has ended. */
@@ -110,9 +125,18 @@ export class RecoveryWait {
   }
 
   #hasFinalAnomaly(): boolean {
-    const soFar = this.#runSoFar();
-    const unread = soFar && { ...soFar, evidence: { ...soFar.evidence, incomplete: NO_FINAL_READS } };
+    const unread = this.#runWithoutReads();
     return unread !== undefined && this.#extension!.hasFinalAnomaly(unread);
+  }
+
+  #staysDown(): boolean {
+    const unread = this.periods.isExtended ? this.#runWithoutReads() : undefined;
+    return unread !== undefined && this.#extension!.hasOutlastedAllPeriods(unread);
+  }
+
+  #runWithoutReads(): RunSoFar | undefined {
+    const soFar = this.#runSoFar();
+    return soFar && { ...soFar, evidence: { ...soFar.evidence, incomplete: NO_FINAL_READS } };
   }
 
   /** Checks the run so far, and returns the longer recovery period that it gets, if any. */

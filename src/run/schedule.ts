@@ -31,7 +31,7 @@ import type { FaultPacing } from './fault-pacing.ts';
 import { heldFault } from './held-fault.ts';
 import { type Injection, injections } from './injection.ts';
 import { type LivePace, pacedLoad } from './load-pace.ts';
-import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
+import { MAKE_UP_ATTEMPTS_MAX, type MainPhaseOptions, mainPhase } from './main-phase.ts';
 import { needsOutageLimit, withOutageLimit } from './outage-limit.ts';
 import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
 import { repeatedHeals } from './repeated-heals.ts';
@@ -46,7 +46,7 @@ const ATTEMPT_S_MAX = 3;
 const ADAPTIVE_SLOWDOWN = 2;
 
 /** What the schedule may read of the run in progress. */
-export interface LiveRun extends LivePace {
+export interface LiveRun extends LivePace, Pick<MainPhaseOptions, 'onRecovery' | 'hasFailed'> {
   /** The workload's final reads may depend on it. */
   readonly history: History;
   readonly triggers?: TriggerSource | undefined;
@@ -128,6 +128,8 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
     recoveryNs: recoveryS * NS_PER_S,
     waitsForHeals: isRealTime || traitsOf(target).isExternal || scenario.schedule !== undefined,
     short: recoveryS > 0 ? live.shortRecovery : undefined,
+    onRecovery: live.onRecovery,
+    hasFailed: live.hasFailed,
     faultMsMin: (1000 * attemptSOf(scenario)) / 2,
     makeUpFault: (nemesis, nowNs) => {
       live.extendedFor?.add(nemesis.name);

@@ -40,6 +40,7 @@ function playedSoak(limit = {}) {
       seeds[seed].tracker.begin({
         isSaturated: () => machine.isSaturated,
         busyRatio: () => machine.busyRatio,
+        isPastFaults: () => seeds[seed].isPastFaults,
       });
       await wait();
     }
@@ -133,6 +134,21 @@ it.each([
   await end(0, true, { gaps: [], destinations: [{ outcome }] });
   await begin(1);
   expect(started).toEqual(expected);
+});
+
+it('starts one successor beside a seed that is past its faults, unless that seed lacks CPU', async () => {
+  const { machine, seeds, started, begin, wait } = playedSoak();
+  machine.busyRatio = 0.7;
+  await begin(0);
+  machine.isSaturated = true;
+  await wait();
+  seeds[0].isPastFaults = true;
+  await wait();
+  expect(started).toEqual([0]);
+  machine.isSaturated = false;
+  await wait();
+  await begin(1);
+  expect(started).toEqual([0, 1]);
 });
 
 it('a failure cancels the other seeds and becomes the latest run, but their failures count too', async () => {

@@ -153,11 +153,16 @@ export class OverlappingSeeds<Job extends SeedJob> {
     const loadedCount = this.#loaded.length;
     // Only a seed under load measures the machine. The first one has also built what the others share.
     if (loadedCount === 0 || flights.length - loadedCount >= STARTS_MAX) return false;
+    return this.#hasCpu(flights) && this.#freeBytes() > SPARE_SEEDS * this.#seedBytes;
+  }
+
+  #hasCpu(flights: readonly Flight<Job>[]): boolean {
     const ratios = this.#busyRatios;
+    // The load of a seed falls after its faults, so a successor needs little more CPU than that seed has had.
+    if (ratios.length > 0 && flights.every(({ progress }) => progress?.isPastFaults?.())) return true;
     if (ratios.length < POLLS.min) return false;
     const ratioPerSeed = ratios.reduce((sum, each) => sum + each) / ratios.length / flights.length;
-    if (ratioPerSeed * (flights.length + 1) > BUSY_RATIO_MAX) return false;
-    return this.#freeBytes() > SPARE_SEEDS * this.#seedBytes;
+    return ratioPerSeed * (flights.length + 1) <= BUSY_RATIO_MAX;
   }
 
   /** Undefined if no seed can start beside those in flight. */

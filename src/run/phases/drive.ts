@@ -28,6 +28,8 @@ export interface DriveOptions extends WaitOptions {
   readonly load?: PlannedLoad;
   /** Called once when the workload starts. */
   onBegin?(progress: Progress): void;
+  /** Called once when the recovery period begins. Only make-up faults can follow. Not for a plan. */
+  onRecovery?(): void;
 }
 
 /** How the load has adapted to the system. */
@@ -101,6 +103,11 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
   };
   const { periods, shortRecovery, rounds } = wait;
   const skipsFinalReads = (): boolean => wait.skipsFinalReads();
+  let isPastFaults = false;
+  const onRecovery = (): void => {
+    if (!isPastFaults) options.onRecovery?.();
+    isPastFaults = true;
+  };
   const live = {
     history,
     triggers,
@@ -112,6 +119,8 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
     periods,
     rounds,
     skipsFinalReads,
+    onRecovery,
+    hasFailed: () => wait.skipsRecovery(),
   };
   const interpreter = new Interpreter({
     generator: generatorFor(system, live, options),
@@ -131,6 +140,7 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
   options.onBegin?.({
     ...liveProgress(cluster, journal, counts, extendedFor),
     roundName: () => rounds?.currentName,
+    isPastFaults: () => isPastFaults,
   });
   return interpreter;
 }
