@@ -29,7 +29,7 @@ import {
   type WorkloadOptions,
 } from '../src/index.ts';
 import { ActiveKeys, AMOUNT_MAX } from './shared/crdt-keys.ts';
-import { convergenceS, finalRounds } from './shared/final-rounds.ts';
+import { convergenceS, finalRounds, finalRoundsS } from './shared/final-rounds.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 12;
@@ -222,6 +222,8 @@ const crdtWorkload: Workload = {
       sets: new Map(),
     }),
   finalGenerator: (options, history) => finalRounds(usedKeys(options, history), options),
+  finalReadsAwaitData: true,
+  finalReadsS: finalRoundsS,
   simplifiers: [
     renumbered(valuesOf('add', 'remove', 'write')),
     smallerAmounts(valuesOf('increment', 'decrement')),

@@ -232,6 +232,7 @@ const jobsWorkload: Workload = {
       TENANTS.map(({ name }) => name),
     ),
   finalGenerator: () => delay(READ_GAP_NS, new UntilEnded()),
+  finalReadsAwaitData: true,
   checkers: (options) => [jobsChecker(), ...standardCheckers(options)],
 };
 

@@ -38,6 +38,7 @@ const permits: Workload = {
       (thread) => thread === 0,
       concat(sleep(IDLE_NS), new PermitLoad(options).fullCapacityRequests()),
     ),
+  finalReadsS: () => IDLE_NS / 1e9,
   isFair: idleBefore('exact', IDLE_NS),
   simplifiers: [firstKeys],
   checkers: (options) => [rateBound(), ...standardCheckers(options)],

@@ -61,6 +61,7 @@ const quota: Workload = {
   ],
   generator: () => request,
   finalGenerator: () => onThreads((thread) => thread === 0, concat(sleep(IDLE_NS), finalProbes())),
+  finalReadsS: () => IDLE_NS / 1e9,
   isFair: idleBefore('exact', IDLE_NS),
   checkers: (options) => [rateBound(), ...standardCheckers(options)],
 };

@@ -81,6 +81,8 @@ const schedulesWorkload: Workload = {
   ],
   generator: () => delay(GAP_NS, new Load(0)),
   finalGenerator: () => delay(LAST_GAP_NS, Array.from({ length: LAST_READS }, lastRead)),
+  finalReadsAwaitData: true,
+  finalReadsS: () => (LAST_READS * LAST_GAP_NS) / 1e9,
   checkers: (options) => [schedulesChecker({ nodeCount: options.nodeCount }), ...standardCheckers(options)],
 };
 

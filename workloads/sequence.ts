@@ -17,7 +17,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
-import { convergenceS, finalRounds } from './shared/final-rounds.ts';
+import { convergenceS, finalRounds, finalRoundsS } from './shared/final-rounds.ts';
 import { POSITIONS } from './shared/sequence-positions.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
@@ -93,6 +93,8 @@ const sequence: Workload = {
   ],
   generator: (options) => new Operations(keysOf(options).length),
   finalGenerator: (options) => finalRounds(keysOf(options), options),
+  finalReadsAwaitData: true,
+  finalReadsS: finalRoundsS,
   simplifiers: [firstKeys, renumbered(valuesOf('add', 'remove'))],
   checkers: (options) => [
     crdt({ type: 'or-set', convergenceMs: 1000 * convergenceS(options) }),

@@ -21,7 +21,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
-import { convergenceS, finalRounds } from './shared/final-rounds.ts';
+import { convergenceS, finalRounds, finalRoundsS } from './shared/final-rounds.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 24;
@@ -94,6 +94,8 @@ const siblings: Workload = {
   ],
   generator: (options) => new Operations(keyCountOf(options)),
   finalGenerator: (options) => finalRounds([...Array(keyCountOf(options)).keys()], options),
+  finalReadsAwaitData: true,
+  finalReadsS: finalRoundsS,
   simplifiers: [firstKeys, renumbered(valuesOf('write'))],
   checkers: (options) => [
     siblingsChecker({ convergenceMs: 1000 * convergenceS(options) }),

@@ -27,6 +27,8 @@ const FIELDS = {
   generator: fn,
   finalGenerator: v.optional(fn),
   hasRepeatableFinalReads: v.optional(v.boolean()),
+  finalReadsAwaitData: v.optional(v.boolean()),
+  finalReadsS: v.optional(fn),
   readBack: v.optional(fn),
   checkers: fn,
   isFair: v.optional(fn),

@@ -93,6 +93,13 @@ export interface Workload {
    * then resume the load and read again, instead of running the seed again with a longer recovery period.
    */
   readonly hasRepeatableFinalReads?: boolean;
+  /**
+   * The final reads wait by themselves until the data is complete or overdue. A real soak may then end the
+   * recovery period as soon as the system serves.
+   */
+  readonly finalReadsAwaitData?: boolean;
+  /** The seconds that the final reads take even in a healthy system. A real soak reserves them. Default: 0. */
+  finalReadsS?(options: WorkloadOptions): number;
   /** In place of `finalGenerator`: final reads that only an external server under faults gets. */
   readBack?(options: WorkloadOptions, history: History): GeneratorLike;
   checkers(options: WorkloadOptions): readonly Checker[];

@@ -48,7 +48,13 @@ export interface RecordingRequest
   extends Recording,
     Pick<
       RunRequest,
-      'planUse' | 'endsAtFailure' | 'mayBeginRound' | 'requiresAllRounds' | 'onCluster' | 'onBegin'
+      | 'planUse'
+      | 'endsAtFailure'
+      | 'mayBeginRound'
+      | 'requiresAllRounds'
+      | 'onCluster'
+      | 'onBegin'
+      | 'onRecovery'
     > {
   readonly scenario: Scenario;
   /** Operations to perform, in place of the generators. */
@@ -148,6 +154,7 @@ async function record(
     endsAtFailure: given.endsAtFailure,
     requiresAllRounds: given.requiresAllRounds,
     mayBeginRound: (round) => given.mayBeginRound?.(round) !== false,
+    onRecovery: () => given.onRecovery?.(),
     recordsTraffic: given.recordsCalls ? 'always' : 'if-intercepted',
     onCluster(started) {
       cluster = started;

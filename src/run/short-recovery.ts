@@ -21,6 +21,16 @@ const WHOLE_PAUSE_EVERY = 4;
 const PAUSE_STEP_NS = 250e6;
 const STEADY_NS = 2e9;
 
+function waitsWholePeriod(seed: number): boolean {
+  const ofGroup = new KeyedRandom(Math.floor(seed / WHOLE_PAUSE_EVERY), 'short-recovery').at(0);
+  return seed % WHOLE_PAUSE_EVERY === ofGroup.int(WHOLE_PAUSE_EVERY);
+}
+
+/** How long the recovery period of a real run lasts if its system recovers at once. */
+export function shortestRecoveryS({ shortRecovery, seed, recoveryS }: Scenario): number {
+  return shortRecovery && !waitsWholePeriod(seed) ? Math.min(recoveryS, STEADY_NS / 1e9) : recoveryS;
+}
+
 /** All states of the main phase share this object. */
 export class ShortRecovery {
   /** When the load ended, if the clients have paused or the period was cut short. */
@@ -38,8 +48,7 @@ export class ShortRecovery {
     this.#evidence = new RecoveryEvidence(scenario);
     this.#recoveryNs = recoveryS * 1e9;
     this.#eventCount = eventCount;
-    const ofGroup = new KeyedRandom(Math.floor(seed / WHOLE_PAUSE_EVERY), 'short-recovery').at(0);
-    this.#isPauseWhole = seed % WHOLE_PAUSE_EVERY === ofGroup.int(WHOLE_PAUSE_EVERY);
+    this.#isPauseWhole = waitsWholePeriod(seed);
   }
 
   /** Discards the evidence so far. */

@@ -80,10 +80,15 @@ function inRunsDir(work) {
   return work(runsDir).finally(() => process.chdir(cwd));
 }
 
-function oneSeed(input, alter?, firstSeed = 0, { clock, ...more } = {}) {
+function oneSeed(input, alter?, firstSeed = 0, { clock, observer, ...more } = {}) {
   const given = Object.entries({ ...RAFT, ...input }).filter(([, value]) => value !== undefined);
   const request = { input: Object.fromEntries(given), open: 'sampled', firstSeed, seeds: 1, ...more };
-  const context = { ...quietContext(), catalog: posingCatalog(alter), ...(clock && { clock }) };
+  const context = {
+    ...quietContext(),
+    catalog: posingCatalog(alter),
+    ...(clock && { clock }),
+    ...(observer && { observer }),
+  };
   return inRunsDir((runsDir) => soak({ ...request, recording: { runsDir, report: false } }, context));
 }
 
@@ -297,14 +302,72 @@ describe('overload', () => {
   });
 });
 
-it('a run that has failed before its final reads skips them', async () => {
-  const input = { workload: 'set', nemesisIntervalS: 8 };
+it.each([
+  ['recovery period', 1, 3, 15_000],
+  ['final reads', 15, 17, 25_000],
+])('a run that has failed before its %s ends there', async (skipped, fromS, untilS, endMsMax) => {
+  const input = { workload: 'set', nemesisIntervalS: 8, extraCheckers: ['stats'] };
   const misread = intercepted(
-    ({ f }, atS) => f === 'read' && atS > 1 && atS < 3 && { type: 'ok', value: [-1] },
+    ({ f }, atS) => f === 'read' && atS > fromS && atS < untilS && { type: 'ok', value: [-1] },
   );
   const [failed, passed] = [await oneSeed(input, misread), await oneSeed(input)];
   expect([failed.valid, passed.valid]).toEqual([false, true]);
-  expect(failed.failure.result.evidence.incomplete).toContain('skipped its final reads');
+  expect(failed.failure.result.evidence.incomplete).toContain(`skipped its ${skipped}`);
+  expect(failed.failure.result.durationMs).toBeLessThan(endMsMax);
+});
+
+it('a system that is still down after the longest period gets no final reads', async () => {
+  const { valid, failure } = await oneSeed(
+    { target: 'log', workload: 'log', nodes: 3 },
+    downBetween(5, Infinity),
+  );
+  expect([valid, failure.result.scenario.recoveryS]).toEqual([false, 30]);
+  expect(failure.result.durationMs).toBeLessThan(60_000);
+});
+
+describe('the budget', () => {
+  const CRDT = { target: 'crdt', workload: 'crdt', nodes: 3, nemeses: ['pause'], timeLimitS: undefined };
+
+  /** The clock of the budget follows the virtual time of the only cluster. */
+  async function timedSoak(input, budgetMs, reply = () => undefined) {
+    const [clock, notes] = [new ManualClock(), []];
+    const alter = intercepted((op, atS) => {
+      clock.advance(Math.max(0, 1000 * atS - clock.nowMs()));
+      return reply(op, atS);
+    });
+    const observer = { ...quietContext().observer, note: (text) => notes.push(text) };
+    const result = await oneSeed(input, alter, 0, { clock, observer, budgetMs, roundsPerSeed: 'fitted' });
+    return { ...result, notes, endMs: clock.nowMs() };
+  }
+
+  it('has room for long final reads, which replace most of the recovery period', async () => {
+    const { valid, results, endMs, notes } = await timedSoak(CRDT, 60_000);
+    expect([valid, results[0].scenario.shortRecovery, notes]).toEqual([true, true, []]);
+    expect(results[0].rounds.length).toBeGreaterThan(2);
+    expect(endMs).toBeLessThan(60_000);
+  });
+
+  it('states a limit for a seed that overruns it, which then reaches its verdict', async () => {
+    const down = (_, atS) => atS > 5 && { type: 'fail', error: 'unavailable' };
+    const { valid, notes } = await timedSoak({}, 20_000, down);
+    expect(valid).toBe(false);
+    expect(
+      notes.filter((text) => /the budget is spent.* 30 s after.* within 3\d\d s/.test(text)),
+    ).toHaveLength(1);
+  });
+
+  it('stops final reads at that limit, and the soak is unknown', async () => {
+    let open = 1e6;
+    const backlog = ({ f }) =>
+      f === 'ledger' && { type: 'ok', value: { open: open--, jobs: [], leases: [], charged: {} } };
+    const { valid, endMs } = await timedSoak(
+      { target: 'scheduler', workload: 'jobs', nodes: 3 },
+      20_000,
+      backlog,
+    );
+    expect(valid).toBe('unknown');
+    expect(endMs).toBeLessThan(400_000);
+  });
 });
 
 it.each([
@@ -494,7 +557,12 @@ describe('the scout', () => {
 
   it('a seed ends after its round for a reliable lead, which is then repeated in rounds', async () => {
     const { timeLimitS: _, ...input } = RAFT;
-    const { results } = await scoutedSoak({ input, roundsPerSeed: 2, failedSeeds: [LEAD, LEAD + 1] });
+    const { results } = await scoutedSoak({
+      input,
+      roundsPerSeed: 2,
+      failedSeeds: [LEAD, LEAD + 1],
+      budgetMs: 70_000,
+    });
     const rounds = results.slice(0, 2).map(({ seed, scenario }) => [seed, scenario.rounds.length]);
     expect(rounds).toEqual([
       [0, 1],

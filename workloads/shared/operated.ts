@@ -211,6 +211,7 @@ export function operated(write: string, inner: Workload): Workload {
   return {
     ...inner,
     hasRepeatableFinalReads: false,
+    finalReadsAwaitData: true,
     operations: [...OPERATIONS, ...inner.operations],
     generator: (options) => new Declarations(inner.generator(options), sizesFor(options), NO_SPEC),
     finalGenerator: (options) =>

@@ -14,7 +14,13 @@ it.each([
   const target = register(`env.after(${waitedMs}, () => env.log({ name: 'cut-off' })); return;`);
   const user = new User({ 't.mjs': target.replace("writeFileSync('started', '');", '') });
   const cutOff = new AbortController();
-  const timer = { cutOff: () => cutOff.signal, add() {}, isOverdue: () => false };
+  const timer = {
+    start: () => false,
+    cutOff: () => cutOff.signal,
+    overrun: () => new AbortController().signal,
+    add() {},
+    isOverdue: () => false,
+  };
   const quiet = quietContext();
   const onLog = (line) => void (JSON.stringify(line).includes('cut-off') && cutOff.abort());
   const scenario = await resolveScenario({

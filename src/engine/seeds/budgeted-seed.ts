@@ -1,7 +1,10 @@
 /** Runs a real seed within the budget of its soak: it fits the time limit, and stops a seed that overruns. */
+import type { Catalog } from '../../catalog.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { NS_PER_S } from '../../core/time.ts';
 import { reasoned } from '../../core/verdict/reason.ts';
+import { assemble } from '../../run/assemble.ts';
+import { shortestRecoveryS } from '../../run/short-recovery.ts';
 import type { Progress } from '../../run.ts';
 import { testedMs } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
@@ -9,6 +12,9 @@ import { type RecordedSeed, type RecordingRequest, recordedRun } from '../record
 import type { SeedSpec } from './seed.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { isTimeLimitOpen } from './shorter-run.ts';
+
+/** After the budget, the final reads get this long beyond the time that their workload declares. */
+const FINAL_READS_S_MAX = 300;
 
 /** A seed without faults needs the length of its recipe. A schedule and rounds have their own times. */
 export function withFittedTimeLimit(scenario: Scenario, spec: SeedSpec, timer?: SeedTimer): Scenario {
@@ -29,9 +35,22 @@ function isStalled(progress: Progress | undefined, { recoveryS }: Scenario): boo
   return sinceNs !== undefined && progress!.nowNs() - sinceNs > recoveryS * NS_PER_S;
 }
 
+/** How long the recovery period and the final reads take in a healthy system. */
+async function shortestWaitS(scenario: Scenario, catalog: Catalog): Promise<number> {
+  const { workload, workloadOptions } = await assemble(scenario, catalog);
+  const recoveryS = scenario.nemeses.length === 0 ? 0 : shortestRecoveryS(scenario);
+  return recoveryS + (workload.finalReadsS?.(workloadOptions) ?? 0);
+}
+
+/** Calls `act` once the signal has aborted, unless `ended` aborts first. */
+function whenAborted(signal: AbortSignal, ended: AbortSignal, act: () => void): void {
+  if (signal.aborted) act();
+  else signal.addEventListener('abort', act, { signal: ended });
+}
+
 /**
  * A run that is stalled, or whose recovery is being extended, may be failing. It continues until its verdict
- * is known.
+ * is known, within a limit that a note states.
  */
 export async function budgetedRun(
   request: RecordingRequest,
@@ -41,8 +60,10 @@ export async function budgetedRun(
   if (timer === undefined) return recordedRun(request, context);
   const { scenario } = request;
   const startMs = context.clock.nowMs();
-  const cutOff = timer.cutOff(scenario);
-  const stopped = new AbortController();
+  const waitS = await shortestWaitS(scenario, context.catalog);
+  const isLate = timer.start(scenario, waitS);
+  const cutOff = timer.cutOff(scenario, isLate);
+  const [stopped, ended] = [new AbortController(), new AbortController()];
   let progress: Progress | undefined;
   const onBegin = (begun: Progress): void => {
     progress = begun;
@@ -63,14 +84,41 @@ export async function budgetedRun(
   };
   const mayBeginRound: RecordingRequest['mayBeginRound'] = (round) => {
     // The finished rounds count, so the run goes on to its verdict.
-    spare();
-    return timer.hasRoomFor(round) && request.mayBeginRound?.(round) !== false;
+    if (!isLate) spare();
+    const hasRoom = isLate || timer.hasRoomFor(round.timeLimitS, waitS);
+    return hasRoom && request.mayBeginRound?.(round) !== false;
   };
-  const hooks = { onCluster, onBegin, onExtend, mayBeginRound };
-  const run = await recordedRun({ ...request, ...hooks }, { ...context, signal }).finally(spare);
+  let hasReachedLimit = false;
+  const limitOverrun = (): void => {
+    if (signal.aborted) return;
+    const recoveryS = request.longerRecoveries?.at(-1)?.recoveryS ?? scenario.recoveryS;
+    const limitS = Math.ceil(recoveryS + waitS + FINAL_READS_S_MAX);
+    context.observer.note(
+      `faultline: the budget is spent, but the verdict of seed ${scenario.seed} needs its recovery ` +
+        `(up to ${recoveryS} s after the last heal) and its final reads; it stops within ${limitS} s`,
+    );
+    whenAborted(context.clock.timeout(1000 * limitS), ended.signal, () => {
+      hasReachedLimit = true;
+      stopped.abort();
+    });
+  };
+  let recoveryBeginMs: number | undefined;
+  const onRecovery = (): void => {
+    recoveryBeginMs = context.clock.nowMs();
+    whenAborted(timer.overrun(), ended.signal, limitOverrun);
+  };
+  const hooks = { onCluster, onBegin, onExtend, mayBeginRound, onRecovery };
+  const run = await recordedRun({ ...request, ...hooks }, { ...context, signal }).finally(() => {
+    spare();
+    ended.abort();
+  });
   const wallMs = context.clock.nowMs() - startMs;
   const timeLimitS = testedMs(run.seed) / 1000;
-  if (!run.result.evidence?.interrupted) timer.add({ ...scenario, timeLimitS }, wallMs, setUpMs);
+  if (!run.result.evidence?.interrupted) {
+    timer.add({ ...scenario, timeLimitS }, wallMs, setUpMs);
+    if (recoveryBeginMs !== undefined && scenario.nemeses.length > 0)
+      timer.addEnding((context.clock.nowMs() - recoveryBeginMs) / 1000, waitS);
+  }
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;
 
   // Without its final reads, a run may lack data that the system has. An outage needs no such reads.
@@ -79,6 +127,6 @@ export async function budgetedRun(
   const what = hasOutage ? `an outage: ${seed.reasons[0]}` : 'much more time than the other seeds took';
   const message = `the budget ended before seed ${seed.seed} did, after ${what}`;
   const unknown = { ...seed, ...reasoned([{ code: 'unconfirmed', message }]), anomalies: [] };
-  const isSuspicious = hasOutage || timer.isOverdue(scenario, wallMs);
+  const isSuspicious = hasOutage || hasReachedLimit || (!isLate && timer.isOverdue(scenario, wallMs));
   return { ...stored, seed: unknown, ...(!isSuspicious && { isDropped: true }) };
 }

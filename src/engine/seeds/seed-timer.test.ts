@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ManualClock } from '../../../test/inline-workers.ts';
 import { TimeBudget } from '../time-budget.ts';
 import { SeedTimer } from './seed-timer.ts';
 
@@ -47,4 +48,23 @@ it('starts no seed beside the first one shortly before the end of the budget', (
   expect(timer.hasRoomBeside).toBe(true);
   nowMs = 45_000;
   expect([timer.hasRoom, timer.hasRoomBeside]).toEqual([true, false]);
+});
+
+it('reserves the declared ending, and more if endings have turned out longer', () => {
+  const context = { clock: { nowMs: () => 0 }, signal: new AbortController().signal };
+  const timer = new SeedTimer(new TimeBudget(30_000, context));
+  expect([timer.hasRoomFor(6, 20), timer.hasRoomFor(6, 21)]).toEqual([true, false]);
+  timer.addEnding(24, 2);
+  expect([timer.hasRoomFor(6, 2), timer.hasRoomFor(7, 2)]).toEqual([true, false]);
+  timer.addEnding(3, 2);
+  expect(timer.hasRoomFor(6, 20)).toBe(true);
+});
+
+it('stops a seed with the budget if it starts beside the first one, too late for its ending', () => {
+  const clock = new ManualClock();
+  const timer = new SeedTimer(new TimeBudget(30_000, { clock, signal: new AbortController().signal }));
+  expect([timer.start(SEED, 20), timer.start(SEED, 2), timer.start(SEED, 20)]).toEqual([false, false, true]);
+  const cutOff = timer.cutOff(SEED, true);
+  clock.advance(30_000);
+  expect([cutOff.aborted, timer.cutOff(SEED, false)]).toEqual([true, undefined]);
 });

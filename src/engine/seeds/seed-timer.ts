@@ -2,16 +2,22 @@
  * Fits real seeds into the budget of a soak. Besides its time limit, a seed has an *overhead*: the start, the
  * recovery, the final reads and the checks. That ranges from 5 s to over a minute, depending on the system,
  * the workload and the machine, so the timer measures it.
+ *
+ * A short soak has only one or two seeds, so it cannot wait for that measurement. Each seed therefore reserves
+ * the time for its *ending*, from its last heal to its verdict, by what its scenario and workload declare.
  */
 import type { Scenario } from '../../core/scenario.ts';
-import type { ScenarioRound } from '../../core/scenario-rounds.ts';
 import { OVERHEAD_S, TIME_LIMIT_S_MIN } from '../search/real-deployment.ts';
 import type { TimeBudget } from '../time-budget.ts';
 
 /** A shortened seed still has room for this many nemesis intervals. */
 const INTERVALS_MIN = 3;
-/** The time for the last heal, a short recovery and the final reads of a seed with rounds. */
-const ENDING_S = 4;
+/** An ending also has the last heal, the removal of the cluster and the checks. */
+const CLOSING_S = 4;
+/** The assumed time from the start of a further seed to its load. */
+const BOOT_S = 5;
+/** A seed that ends this soon after the budget needs no explanation. */
+const GRACE_S = 5;
 /** A seed whose overhead exceeds that of all others by this much may be stuck. */
 const OVERDUE_S = 30;
 
@@ -21,6 +27,9 @@ export class SeedTimer {
   #overheadsS: number[] = [];
   /** Unlike `#overheadsS`, this includes the whole start of the first seed. */
   #overheadSMax = 0;
+  /** By how much the latest endings have exceeded what their seeds declared. */
+  #excessesS: number[] = [];
+  #hasStarted = false;
 
   constructor(budget: TimeBudget) {
     this.#budget = budget;
@@ -37,9 +46,32 @@ export class SeedTimer {
     return this.#budget.leftMs / 1000 >= OVERHEAD_S + TIME_LIMIT_S_MIN;
   }
 
-  /** Whether a seed in flight may begin this round. */
-  hasRoomFor({ timeLimitS }: ScenarioRound): boolean {
-    return this.#budget.leftMs / 1000 >= timeLimitS + ENDING_S;
+  /**
+   * Takes each seed that starts. `waitS` is what its recovery period and its final reads take at least.
+   * Returns whether it is *late*: it starts beside the first seeds, and has time for faults, but not for its
+   * ending. Such a seed can still find a failure, so it runs until the budget stops it.
+   */
+  start({ rounds, timeLimitS }: Scenario, waitS: number): boolean {
+    const isBesideFirst = this.#hasStarted && this.#overheadsS.length === 0;
+    this.#hasStarted = true;
+    return isBesideFirst && !this.hasRoomFor(BOOT_S + (rounds?.[0]?.timeLimitS ?? timeLimitS), waitS);
+  }
+
+  /** Whether a seed in flight may have this many more seconds of faults. */
+  hasRoomFor(faultsS: number, waitS: number): boolean {
+    // One slow recovery says little about the next ending, so this takes the smaller of two excesses.
+    const excessS = this.#excessesS.length === 0 ? 0 : Math.min(...this.#excessesS);
+    return this.#budget.leftMs / 1000 >= faultsS + waitS + Math.max(CLOSING_S, excessS);
+  }
+
+  /** Takes the ending of each seed with faults that has run to its end. */
+  addEnding(endingS: number, waitS: number): void {
+    this.#excessesS = [...this.#excessesS.slice(-1), endingS - waitS];
+  }
+
+  /** Aborts when a seed that is still running has overrun the budget. */
+  overrun(): AbortSignal {
+    return this.#budget.less(-1000 * GRACE_S).signal();
   }
 
   /** For a seed that starts now, and whose time limit is open. */
@@ -51,7 +83,8 @@ export class SeedTimer {
   }
 
   /** Aborts one recovery period after the budget, so that an outage can show. Not for the first seed. */
-  cutOff({ recoveryS }: Scenario): AbortSignal | undefined {
+  cutOff({ recoveryS }: Scenario, isLate: boolean): AbortSignal | undefined {
+    if (isLate) return this.#budget.signal();
     return this.#overheadsS.length === 0 ? undefined : this.#budget.less(-1000 * recoveryS).signal();
   }
 

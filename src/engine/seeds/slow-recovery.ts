@@ -83,13 +83,14 @@ export async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promi
 /**
  * Whether a real recovery may end once the system responds. If a checker also waits for data, such as the
  * effect of a job, an early end could cause an anomaly. A real run cannot be replayed to rule that out, so it
- * must be able to resume its load and read again.
+ * must be able to resume its load and read again, or have final reads that wait for the data.
  */
 export async function canResumeRecovery(scenario: Scenario, catalog: Catalog): Promise<boolean> {
   if (scenario.nemeses.length === 0) return false;
   if (!(await checkersOf(scenario, catalog)).some(waitsForData)) return true;
   const { workload } = await assemble(scenario, catalog);
-  return workload.hasRepeatableFinalReads === true && !scenario.extraCheckers?.length;
+  const canWait = workload.hasRepeatableFinalReads === true || workload.finalReadsAwaitData === true;
+  return canWait && !scenario.extraCheckers?.length;
 }
 
 /** Shortens the recovery period where possible, and lowers its load if the period may have to be extended. */
