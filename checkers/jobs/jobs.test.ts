@@ -151,6 +151,22 @@ describe('jobs', () => {
     expect(typesOf({ context: { logs } })).toEqual(['two-runners']);
   });
 
+  it.each([
+    ['before', 400, []],
+    ['after', 1001, ['two-runners']],
+  ])('dates a late line of a real node, written %s the takeover, by its own clock', (_, writtenMs, types) => {
+    const SKEW_MS = 7e6;
+    const line = (node, arrivalMs, t, token) => {
+      return { node, timeNs: arrivalMs * 1e6, text: JSON.stringify({ t, name: 'acts', job: 'a', token }) };
+    };
+    const logs = [
+      line('n1', 100, SKEW_MS + 100, 5),
+      line('n2', 1000, 700, 6),
+      line('n1', 1002, SKEW_MS + writtenMs, 5),
+    ];
+    expect(typesOf({ context: { logs } })).toEqual(types);
+  });
+
   it('is unknown for malformed jobs, or without a ledger', () => {
     const malformedOp = { process: 1, f: 'submit', value: 7, fromMs: 1, toMs: 2 };
     expect(check({ specs: [malformedOp] }).valid).toBe('unknown');

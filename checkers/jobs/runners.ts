@@ -7,6 +7,7 @@ import { type Anomaly, type LogLine, parseLogEvent } from '../../src/index.ts';
 import type { Findings } from '../lib/findings.ts';
 import { msOf } from '../lib/wording.ts';
 import { areNumbers, areTexts } from './ledger.ts';
+import { writeTimeNs } from './write-times.ts';
 
 interface Act {
   readonly job: string;
@@ -43,7 +44,7 @@ export function checkRunners(logs: readonly LogLine[], findings: Findings): numb
     count++;
     const other = newest.get(act.job);
     if (other === undefined || other.token <= act.token) newest.set(act.job, { ...act, line });
-    else {
+    else if (other.line.node === line.node || writeTimeNs(line, logs) >= other.line.timeNs) {
       findings.add('two-runners', () => ({
         message: `job ${act.job} continued on ${line.node} after ${other.line.node} had taken it over`,
         steps: [describeAct(other.line, other), describeAct(line, act)],
