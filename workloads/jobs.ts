@@ -42,6 +42,8 @@ const LATEST_MAX = 20;
 
 /** The quotas do not admit a higher rate. */
 const GAP_NS = 4e6;
+/** In real time and under faults, the quotas let about 50 jobs finish per second. */
+const REAL_RATE_MAX = 50;
 
 /**
  * The ledger is read once a second until all jobs have finished. A real cluster can need minutes for its
@@ -233,6 +235,7 @@ const jobsWorkload: Workload = {
     ),
   finalGenerator: () => delay(READ_GAP_NS, new UntilEnded()),
   finalReadsAwaitData: true,
+  realRateMax: REAL_RATE_MAX,
   checkers: (options) => [jobsChecker(), ...standardCheckers(options)],
 };
 

@@ -29,6 +29,7 @@ const FIELDS = {
   hasRepeatableFinalReads: v.optional(v.boolean()),
   finalReadsAwaitData: v.optional(v.boolean()),
   finalReadsS: v.optional(fn),
+  realRateMax: v.optional(v.number()),
   readBack: v.optional(fn),
   checkers: fn,
   isFair: v.optional(fn),

@@ -100,6 +100,11 @@ export interface Workload {
   readonly finalReadsAwaitData?: boolean;
   /** The seconds that the final reads take even in a healthy system. A real soak reserves them. Default: 0. */
   finalReadsS?(options: WorkloadOptions): number;
+  /**
+   * Its operations leave work that the final reads wait for. A real soak samples no higher rate than this,
+   * because the backlog would outlast its budget.
+   */
+  readonly realRateMax?: number;
   /** In place of `finalGenerator`: final reads that only an external server under faults gets. */
   readBack?(options: WorkloadOptions, history: History): GeneratorLike;
   checkers(options: WorkloadOptions): readonly Checker[];

@@ -10,6 +10,7 @@ import { Options } from '../../src/cli/options/option.ts';
 import { FaultlineError } from '../../src/core/errors.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { recheck } from '../../src/engine/recheck.ts';
+import { variationsOf } from '../../src/engine/scout/variations.ts';
 import { operatorFacts } from '../../src/engine/search/operator-recipes.ts';
 import { realDeployment, unmetNeeds } from '../../src/engine/search/real-deployment.ts';
 import { recipeName } from '../../src/engine/search/recipe-name.ts';
@@ -110,6 +111,18 @@ describe('recipes', () => {
         expect(scenario.triggers).toBeUndefined();
         await assemble(scenario, catalog);
       }
+  });
+
+  it("a real seed and its variations keep to their workload's rate, unless the user gives one", async () => {
+    const open = { recipe: 'random-faults', count: 0, turn: 0, misses: 0 };
+    const input = { target: 'scheduler', workload: 'jobs', on: 'docker' };
+    const sampled = (more) => scenarioOf({ input: { ...input, ...more }, open, seed: 0 }, catalog);
+    const scenario = await sampled({});
+    expect([scenario.rate, (await sampled({ rate: 300 })).rate]).toEqual([50, 300]);
+    const limits = { input, target: (await catalog.target('scheduler')).plugin, realRateMax: 50 };
+    expect(variationsOf(scenario, limits, { pick: ([first]) => first }).filter(({ rate }) => rate)).toEqual(
+      [],
+    );
   });
 
   function chosen(real, wallMs = (_recipe) => 1000) {

@@ -1,6 +1,7 @@
 /** Small changes of a lead that may let more of its seeds fail. None overrides an option of the user. */
 import type { Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
+import type { Workload } from '../../core/workload.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { areOpen, openOptions } from '../search/open-options.ts';
@@ -13,9 +14,14 @@ const INTERVAL = { minS: 1, countMin: 3 } as const;
 
 type Variation = Partial<Scenario>;
 
+interface Limits extends Pick<Workload, 'realRateMax'> {
+  readonly input: ScenarioInput;
+  readonly target: LoadedTarget;
+}
+
 export function variationsOf(
   scenario: Scenario,
-  { input, target }: { readonly input: ScenarioInput; readonly target: LoadedTarget },
+  { input, target, realRateMax = Infinity }: Limits,
   random: Random,
 ): Variation[] {
   const { rate, concurrency, nodes, nemeses, nemesisIntervalS, timeLimitS, workload } = scenario;
@@ -23,7 +29,7 @@ export function variationsOf(
   if (!areOpen(scenario.opLimit, scenario.schedule) || traitsOf(target).hasOwnPace) return [];
   const ownRateMax = target.kind === 'env' ? target.defaultRateMax?.[workload] : undefined;
   const denser = {
-    rate: Math.min(2 * rate, RATE_MAX, ownRateMax ?? traitsOf(target).sampledRateMax),
+    rate: Math.min(2 * rate, RATE_MAX, realRateMax, ownRateMax ?? traitsOf(target).sampledRateMax),
     concurrency: Math.min(2 * concurrency, THREADS_PER_NODE_MAX * nodes),
   };
   const variations: Variation[] = [];

@@ -96,7 +96,13 @@ export async function sampleScenario(
     (possible, choices) => choose(withRivals(possible, rivals).filter(canRun), choices),
   );
   const opTimeoutSMin = isReal && input.opTimeoutS === undefined ? REAL_OP_TIMEOUT_S_MIN : 0;
-  const scenario = { ...sampled, opTimeoutS: Math.max(sampled.opTimeoutS, opTimeoutSMin) };
+  const isRateOpen = isReal && input.rate === undefined && !recipe.hasExactLoad;
+  const rateMax = (isRateOpen ? (await catalog.workload(sampled)).realRateMax : undefined) ?? Infinity;
+  const scenario = {
+    ...sampled,
+    rate: Math.min(sampled.rate, rateMax),
+    opTimeoutS: Math.max(sampled.opTimeoutS, opTimeoutSMin),
+  };
   if (checksAnswers) return (await withoutFaults(scenario, target, catalog)) ?? scenario;
   // Triggers choose their own victims and times.
   const mayTrigger = !isReal && areOpen(input.triggers, input.nemesisTargets, input.schedule);
