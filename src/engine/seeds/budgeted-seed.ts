@@ -104,6 +104,7 @@ export async function budgetedRun(
   };
   let recoveryBeginMs: number | undefined;
   const onRecovery = (): void => {
+    if (scenario.nemeses.length === 0) return;
     recoveryBeginMs = context.clock.nowMs();
     whenAborted(timer.overrun(), ended.signal, limitOverrun);
   };
@@ -116,7 +117,7 @@ export async function budgetedRun(
   const timeLimitS = testedMs(run.seed) / 1000;
   if (!run.result.evidence?.interrupted) {
     timer.add({ ...scenario, timeLimitS }, wallMs, setUpMs);
-    if (recoveryBeginMs !== undefined && scenario.nemeses.length > 0)
+    if (recoveryBeginMs !== undefined)
       timer.addEnding((context.clock.nowMs() - recoveryBeginMs) / 1000, waitS);
   }
   if (!run.result.evidence?.interrupted || context.signal.aborted || run.isFinal) return run;

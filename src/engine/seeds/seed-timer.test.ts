@@ -65,6 +65,6 @@ it('stops a seed with the budget if it starts beside the first one, too late for
   const timer = new SeedTimer(new TimeBudget(30_000, { clock, signal: new AbortController().signal }));
   expect([timer.start(SEED, 20), timer.start(SEED, 2), timer.start(SEED, 20)]).toEqual([false, false, true]);
   const cutOff = timer.cutOff(SEED, true);
-  clock.advance(30_000);
+  clock.advance(26_000);
   expect([cutOff.aborted, timer.cutOff(SEED, false)]).toEqual([true, undefined]);
 });

@@ -82,9 +82,12 @@ export class SeedTimer {
     return Math.max(shortestS, Math.min(timeLimitS, Math.floor(roomS)));
   }
 
-  /** Aborts one recovery period after the budget, so that an outage can show. Not for the first seed. */
+  /**
+   * Aborts one recovery period after the budget, so that an outage can show. Not for the first seed. A late
+   * seed is stopped in time to end with the budget.
+   */
   cutOff({ recoveryS }: Scenario, isLate: boolean): AbortSignal | undefined {
-    if (isLate) return this.#budget.signal();
+    if (isLate) return this.#budget.less(1000 * CLOSING_S).signal();
     return this.#overheadsS.length === 0 ? undefined : this.#budget.less(-1000 * recoveryS).signal();
   }
 
