@@ -25,7 +25,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
-import { overdueStall, withDrainProgress } from './shared/stalled-drain.ts';
+import { overdueStall, polledMessages, withDrainProgress } from './shared/stalled-drain.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 4;
@@ -133,20 +133,13 @@ class Drain implements Generator {
     // Ignore completions of operations that the thread invoked before the drain.
     if (!this.#state.isInFlight || op.type === 'invoke') return this;
     if (op.type !== 'ok') return this.#with({ isInFlight: false, notBeforeNs: timeNs + RETRY_GAP_NS });
-    if (op.f === 'poll' && isEmpty(op.value)) return null;
+    if (op.f === 'poll' && polledMessages(op.value).length === 0) return null;
     return this.#with({ isInFlight: false, isAssigned: true });
   }
 
   #with(change: Partial<DrainState>): Drain {
     return new Drain({ ...this.#state, ...change });
   }
-}
-
-/** Whether a poll returned no messages. */
-function isEmpty(value: unknown): boolean {
-  const micros = (Array.isArray(value) ? value : []) as readonly unknown[][];
-  const polls = micros.filter(([f]) => f === 'poll').map(([, messages]) => Object.values(messages ?? {}));
-  return polls.flat().every((list) => Array.isArray(list) && list.length === 0);
 }
 
 const SENT = '["send", key, value]';

@@ -1,7 +1,7 @@
 /**
  * A real node's log line is dated by its arrival, and a stalled control process receives the lines of several
- * nodes at once, in any order. The line also has the node's own clock, whose offset is unknown. Among the lines
- * of that node around the same time, the one that arrived fastest shows the offset, and so the others' delays.
+ * nodes at once, in any order. The line also has the node's own clock, whose offset is unknown. Among the
+ * lines of that node around the same time, the fastest one shows the offset, and so the delays of the others.
  */
 import { type LogLine, NS_PER_MS, NS_PER_S } from '../../src/index.ts';
 

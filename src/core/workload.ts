@@ -98,7 +98,7 @@ export interface Workload {
    * recovery period as soon as the system serves.
    */
   readonly finalReadsAwaitData?: boolean;
-  /** The seconds that the final reads take even in a healthy system. A real soak reserves them. Default: 0. */
+  /** The seconds that the final reads take even in a healthy system, which a real soak reserves. */
   finalReadsS?(options: WorkloadOptions): number;
   /**
    * Its operations leave work that the final reads wait for. A real soak samples no higher rate than this,

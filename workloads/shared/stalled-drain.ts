@@ -1,10 +1,9 @@
 /**
  * Finds a final drain of the `log` workload that cannot reach the end of the log. Take a partition whose
- * transaction never ends. A consumer polls the messages before it, times out at the next poll, and is replaced
- * by a consumer that starts from the beginning and does the same. Every second poll succeeds, so the drain
- * shows no outage by its responses, although it gets no further.
+ * transaction never ends. A consumer polls the messages before it, times out at the next poll, and is
+ * replaced by a consumer that starts from the beginning and does the same. Every second poll succeeds, so the
+ * drain shows no outage by its responses, although it gets no further.
  */
-import { eachMicroOp } from '../../checkers/log/micro-ops.ts';
 import {
   type Anomaly,
   type Checker,
@@ -41,11 +40,11 @@ function drainIndex(history: History): number {
   return first;
 }
 
-function polledMessages(value: unknown): string[] {
-  const messages: string[] = [];
-  const polled = (key: unknown, message: unknown): void => void messages.push(JSON.stringify([key, message]));
-  eachMicroOp(value, { polled, sent() {}, pollBegins() {}, rebalanced() {} });
-  return messages;
+/** Identifies each message of a poll's result by its key, its offset and its value. */
+export function polledMessages(value: unknown): string[] {
+  const micros: readonly unknown[][] = Array.isArray(value) ? value.filter(Array.isArray) : [];
+  const lists = micros.filter(([f]) => f === 'poll').flatMap(([, byKey]) => Object.entries(byKey ?? {}));
+  return lists.flatMap(([key, list]) => [list].flat().map((each) => JSON.stringify([key, each])));
 }
 
 /** Undefined unless the history ends with a stall that is too long, and no consumer has reached the end. */

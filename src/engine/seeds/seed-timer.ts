@@ -3,7 +3,7 @@
  * recovery, the final reads and the checks. That ranges from 5 s to over a minute, depending on the system,
  * the workload and the machine, so the timer measures it.
  *
- * A short soak has only one or two seeds, so it cannot wait for that measurement. Each seed therefore reserves
+ * A short soak has only one or two seeds, so it cannot wait for that measurement. Each seed reserves
  * the time for its *ending*, from its last heal to its verdict, by what its scenario and workload declare.
  */
 import type { Scenario } from '../../core/scenario.ts';
