@@ -535,7 +535,7 @@ describe('the scout', () => {
     const clock = new ManualClock();
     const catalog = posingCatalog((cluster) => {
       const isLead = clock.nowMs() === 20_000;
-      clock.advance(20_000);
+      clock.advance(isLead && leadFails ? 0 : 20_000);
       if (isLead && leadFails) intercepted(({ f }) => f === 'read' && { type: 'ok', value: 99 })(cluster);
     });
     const notes = [];
@@ -554,6 +554,11 @@ describe('the scout', () => {
     const { valid, seeds, scout, results } = await scoutedSoak({ leadFails: true });
     expect([valid, seeds, scout.failures[0].hasRecurred]).toEqual([false, [0, LEAD], true]);
     expect(results[1].reproduce).toContain('--on docker');
+  });
+
+  it('a lead starts although its ending may not fit', async () => {
+    const { valid, seeds } = await scoutedSoak({ leadFails: true, budgetMs: 39_000 });
+    expect([valid, seeds]).toEqual([false, [0, LEAD]]);
   });
 
   it('a simulated failure that does not recur is a warning with its command', async () => {

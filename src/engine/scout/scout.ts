@@ -117,14 +117,15 @@ export class Scout {
 
   #nextLead(): SeedJob | undefined {
     const { input, budget, timer } = this.#soak;
-    const scenario = timer.hasRoom && !budget.isOver ? this.#queue.take(budget.leftMs / 1000) : undefined;
+    const hasRoom = (timer.hasRoom || timer.hasRoomForFaults) && !budget.isOver;
+    const scenario = hasRoom ? this.#queue.take(budget.leftMs / 1000) : undefined;
     if (scenario === undefined) return undefined;
     const spec = { scenario: this.#repeated(scenario), isRecoveryOpen: isRecoveryOpen(input) };
     this.#leadSpecs.add(spec);
     this.#context.observer.note(
       `faultline: seed ${scenario.seed} tries on ${scenario.on} what has failed in the simulator`,
     );
-    return { spec };
+    return { spec, mayStartLate: true };
   }
 
   /** The checks of a run without faults, and the measurement of a failover, apply to a whole run. */

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { quietContext } from '../context.ts';
 import { OverlappingSeeds } from './overlapping-seeds.ts';
 
-function playedSoak(limit = {}) {
+function playedSoak(limit = {}, more = {}) {
   const runsDir = mkdtempSync(path.join(tmpdir(), 'overlap-'));
   vi.useFakeTimers();
   onTestFinished(() => {
@@ -24,6 +24,7 @@ function playedSoak(limit = {}) {
   const loop = {
     jobs: [0, 1, 2, 3, 4].map((seed) => ({ spec: { seed } })),
     deadline: deadline.signal,
+    ...more,
     onOutcome(outcome, { spec }) {
       delivered.push(spec.seed);
       sharedMs[spec.seed] = outcome.sharedMs;
@@ -148,6 +149,18 @@ it('starts one successor beside a seed that is past its faults, unless that seed
   machine.isSaturated = false;
   await wait();
   await begin(1);
+  expect(started).toEqual([0, 1]);
+});
+
+it('starts only a lead once the timer has no room for a whole seed', async () => {
+  const timer = { hasRoom: true, hasRoomBeside: false, hasRoomForFaults: true };
+  const jobs = [0, 1, 2].map((seed) => ({ spec: { seed }, mayStartLate: seed === 1 }));
+  const { started, done, begin, end } = playedSoak({}, { timer, jobs });
+  await begin(0);
+  timer.hasRoom = false;
+  await end(0, true);
+  await end(1, true);
+  await done;
   expect(started).toEqual([0, 1]);
 });
 

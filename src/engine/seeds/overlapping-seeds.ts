@@ -178,9 +178,12 @@ export class OverlappingSeeds<Job extends SeedJob> {
 
   async #startNext(): Promise<void> {
     if (this.#isStopped || this.#context.signal.aborted || this.#loop.deadline?.aborted) return;
-    if (!this.#hasRoom() || this.#loop.timer?.hasRoom === false) return;
+    const { timer } = this.#loop;
+    const isLate = timer?.hasRoom === false;
+    // A job that is taken and not started is lost, so a late one is sought only before the soak would end.
+    if (!this.#hasRoom() || (isLate && (this.#flights.size > 0 || !timer.hasRoomForFaults))) return;
     const next = await this.#nextJob();
-    if (next === undefined) return;
+    if (next === undefined || (isLate && !next.job.mayStartLate)) return;
     const { job } = next;
     const neighborCount = this.#flights.size;
     this.#shareTime();

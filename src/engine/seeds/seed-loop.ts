@@ -49,6 +49,8 @@ export interface SeedJob extends UnrecordedSeed {
   readonly check?: SharedCheck;
   /** Only for a recorded seed. False ends it before its next round. */
   readonly mayBeginRound?: () => boolean;
+  /** A real seed that is likely to fail starts even if the timer has no room for its ending. */
+  readonly mayStartLate?: boolean;
 }
 
 export interface SeedSuccess {
@@ -151,7 +153,8 @@ async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: C
   const recording = execution.kind === 'recorded' ? { ...execution.recording, timer: loop.timer } : null;
   const outstanding = new OutstandingSeeds<Job>(context.clock, tracker);
   for (const job of loop.jobs) {
-    if (context.signal.aborted || deadline?.aborted || loop.timer?.hasRoom === false) return;
+    if (context.signal.aborted || deadline?.aborted) return;
+    if (loop.timer?.hasRoom === false && (job === WAIT || !job.mayStartLate)) return;
     assert(job !== WAIT, 'no outcome is outstanding');
     outstanding.start(job);
     const onProvisional = (provisional: Provisional): void => outstanding.update(job, provisional);

@@ -16,6 +16,8 @@ const INTERVALS_MIN = 3;
 const CLOSING_S = 4;
 /** The assumed time from the start of a further seed to its load. */
 const BOOT_S = 5;
+/** Fewer seconds of faults are not worth a boot. */
+const FAULTS_S_MIN = 6;
 /** A seed that ends this soon after the budget needs no explanation. */
 const GRACE_S = 5;
 /** A seed whose overhead exceeds that of all others by this much may be stuck. */
@@ -46,15 +48,21 @@ export class SeedTimer {
     return this.#budget.leftMs / 1000 >= OVERHEAD_S + TIME_LIMIT_S_MIN;
   }
 
+  /** Whether a seed that starts now would have some seconds of faults before the budget stops it. */
+  get hasRoomForFaults(): boolean {
+    return this.#budget.leftMs / 1000 >= BOOT_S + FAULTS_S_MIN + CLOSING_S;
+  }
+
   /**
    * Takes each seed that starts. `waitS` is what its recovery period and its final reads take at least.
-   * Returns whether it is *late*: it starts beside the first seeds, and has time for faults, but not for its
-   * ending. Such a seed can still find a failure, so it runs until the budget stops it.
+   * Returns whether it is *late*: it is not the first, and has time for faults, but not for its ending.
+   * Such a seed can still find a failure, so it runs until the budget stops it.
    */
   start({ rounds, timeLimitS }: Scenario, waitS: number): boolean {
     const isBesideFirst = this.#hasStarted && this.#overheadsS.length === 0;
     this.#hasStarted = true;
-    return isBesideFirst && !this.hasRoomFor(BOOT_S + (rounds?.[0]?.timeLimitS ?? timeLimitS), waitS);
+    if (!isBesideFirst) return !this.hasRoom;
+    return !this.hasRoomFor(BOOT_S + (rounds?.[0]?.timeLimitS ?? timeLimitS), waitS);
   }
 
   /** Whether a seed in flight may have this many more seconds of faults. */
