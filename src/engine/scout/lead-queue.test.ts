@@ -72,3 +72,9 @@ it.each([
   const queue = queueOf(lead);
   expect([queue.outranks(0, 60, roundCount - 1), queue.outranks(0, 60, roundCount)]).toEqual([false, true]);
 });
+
+it('tries a long lead although only a part of it fits into the budget', () => {
+  const queue = new LeadQueue();
+  queue.update({ id: 10, failedSeeds: [10, 11], runCount: 2, scenario: { timeLimitS: 20 } });
+  expect([queue.outranks(0, 11), queue.outranks(0, 13)]).toEqual([false, true]);
+});

@@ -14,6 +14,8 @@ const URGENT_MARGIN = 0.15;
 const OWN_PRIORITY = 0.3;
 /** The leads get this many more seeds than the soak's own search, since the simulator may be wrong. */
 const HEAD_START = 2;
+/** A lead is worth trying for this long, even if the budget then cuts it short. */
+const TRIAL_S = 12;
 
 interface Attempt extends Pick<Lead, 'id' | 'variant'> {
   readonly priority: number;
@@ -73,7 +75,10 @@ export class LeadQueue {
   #due(leftS: number): Lead | undefined {
     if (this.#attempts.size >= this.#ownSeedCount + HEAD_START) return undefined;
     return [...this.#leads.values()]
-      .filter((lead) => lead.scenario.timeLimitS <= leftS && this.#unusedSeed(lead) !== undefined)
+      .filter(
+        (lead) =>
+          Math.min(lead.scenario.timeLimitS, TRIAL_S) <= leftS && this.#unusedSeed(lead) !== undefined,
+      )
       .filter((lead) => this.#priority(lead) >= PRIORITY_MIN)
       .sort((a, b) => this.#priority(b) - this.#priority(a))[0];
   }

@@ -10,6 +10,7 @@ import { testedMs } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { type RecordedSeed, type RecordingRequest, recordedRun } from '../recorded-run.ts';
 import type { SeedSpec } from './seed.ts';
+import type { SeedJob } from './seed-loop.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { isTimeLimitOpen } from './shorter-run.ts';
 
@@ -53,7 +54,7 @@ function whenAborted(signal: AbortSignal, ended: AbortSignal, act: () => void): 
  * is known, within a limit that a note states.
  */
 export async function budgetedRun(
-  request: RecordingRequest,
+  { mayStartLate, ...request }: RecordingRequest & Pick<SeedJob, 'mayStartLate'>,
   timer: SeedTimer | undefined,
   context: Context,
 ): Promise<BudgetedRun> {
@@ -61,7 +62,7 @@ export async function budgetedRun(
   const { scenario } = request;
   const startMs = context.clock.nowMs();
   const waitS = await shortestWaitS(scenario, context.catalog);
-  const isLate = timer.start(scenario, waitS);
+  const isLate = timer.start(scenario, waitS, mayStartLate);
   const cutOff = timer.cutOff(scenario, isLate);
   const [stopped, ended] = [new AbortController(), new AbortController()];
   let progress: Progress | undefined;

@@ -31,6 +31,7 @@ export interface RecordedSeedOptions extends Recording {
   readonly timer?: SeedTimer | undefined;
   /** False ends the seed before its next round. */
   readonly mayBeginRound?: (() => boolean) | undefined;
+  readonly mayStartLate?: boolean | undefined;
 }
 
 export async function runRecorded(

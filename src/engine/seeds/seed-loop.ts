@@ -50,7 +50,7 @@ export interface SeedJob extends UnrecordedSeed {
   /** Only for a recorded seed. False ends it before its next round. */
   readonly mayBeginRound?: () => boolean;
   /** A real seed that is likely to fail starts even if the timer has no room for its ending. */
-  readonly mayStartLate?: boolean;
+  readonly mayStartLate?: boolean | undefined;
 }
 
 export interface SeedSuccess {
@@ -172,9 +172,13 @@ function runOverlapping<Job extends SeedJob>(
   context: Context,
 ): Promise<void> {
   const { clock, catalog } = context;
-  const run = ({ spec, position, mayBeginRound }: Job, own: Context): Promise<SeedOutcome> => {
+  const run = ({ spec, position, mayBeginRound, mayStartLate }: Job, own: Context): Promise<SeedOutcome> => {
     const startMs = clock.nowMs();
-    return runRecorded(spec, { ...recording, position, mayBeginRound, timer: loop.timer }, own).then(
+    return runRecorded(
+      spec,
+      { ...recording, position, mayBeginRound, mayStartLate, timer: loop.timer },
+      own,
+    ).then(
       (outcome) => ({ ...outcome, wallMs: clock.nowMs() - startMs }),
       (error: unknown) => seedError(error, spec, catalog),
     );
@@ -190,14 +194,14 @@ async function runHere(
   onProvisional: (provisional: Provisional) => void,
   context: Context,
 ): Promise<UntimedOutcome> {
-  const { spec, position, mayBeginRound } = job;
+  const { spec, position, mayBeginRound, mayStartLate } = job;
   const { catalog, signal } = context;
   try {
     if (recording === null) {
       await checkForSeed(spec, context);
       return await runWatched(job, { catalog, signal, onProvisional });
     }
-    return await runRecorded(spec, { ...recording, position, mayBeginRound }, context);
+    return await runRecorded(spec, { ...recording, position, mayBeginRound, mayStartLate }, context);
   } catch (error) {
     return seedError(error, spec, catalog);
   }

@@ -68,3 +68,14 @@ it('stops a seed with the budget if it starts beside the first one, too late for
   clock.advance(26_000);
   expect([cutOff.aborted, timer.cutOff(SEED, false)]).toEqual([true, undefined]);
 });
+
+it('treats a lead as late if it is too long for the rest of the budget', () => {
+  const timer = new SeedTimer(
+    new TimeBudget(25_000, { clock: new ManualClock(), signal: new AbortController().signal }),
+  );
+  timer.add(SEED, 20_000);
+  expect([timer.start(SEED, 2, true), timer.start({ ...SEED, timeLimitS: 20 }, 2, true)]).toEqual([
+    false,
+    true,
+  ]);
+});

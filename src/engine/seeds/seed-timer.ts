@@ -58,10 +58,11 @@ export class SeedTimer {
    * Returns whether it is *late*: it is not the first, and has time for faults, but not for its ending.
    * Such a seed can still find a failure, so it runs until the budget stops it.
    */
-  start({ rounds, timeLimitS }: Scenario, waitS: number): boolean {
+  start({ rounds, timeLimitS }: Scenario, waitS: number, isLead = false): boolean {
     const isBesideFirst = this.#hasStarted && this.#overheadsS.length === 0;
     this.#hasStarted = true;
-    if (!isBesideFirst) return !this.hasRoom;
+    if (!this.hasRoom) return true;
+    if (!isBesideFirst && !isLead) return false;
     return !this.hasRoomFor(BOOT_S + (rounds?.[0]?.timeLimitS ?? timeLimitS), waitS);
   }
 
