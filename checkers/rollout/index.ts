@@ -159,7 +159,7 @@ function check(
     !seen.some(({ observation }) => claimsDone(observation));
   if (gap !== undefined && isLate && !isUnreachable && !skipped.follows(last.index))
     findings.add('not-settled', () => ({
-      message: `${gap}, ${waitedMs / 1000} s after the last fault and the last spec change`,
+      message: `${gap}, ${Math.round(waitedMs) / 1000} s after the last fault and the last spec change`,
       ops: [last.index],
       detail: last.observation,
     }));

@@ -3,7 +3,7 @@ import { type History, NONE } from '../../core/history/history.ts';
 import { type AnomalySymptom, anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { fieldsOf } from '../conclusion/facts.ts';
-import { findPayload, leavesOf, type Payload } from './payload.ts';
+import { findPayload, type Leaf, leavesOf, type Payload } from './payload.ts';
 
 export interface Suspect extends Payload {
   /** The history index of the invocation that revealed the anomaly. A queue's lost message has none. */
@@ -31,9 +31,11 @@ export function suspectedWrites(history: History, anomaly: Anomaly): Suspect[] {
   const observer = observerOf(history, anomaly);
   const id = idOf(anomaly);
   const suspect = (op: number, each: Suspect['symptom'], by = observer, key = anomaly.key): Suspect[] => {
-    const payload = history.accessAt(op) === 'write' ? findPayload(history, op, key, id) : undefined;
-    if (payload === undefined || op === by) return [];
-    return [{ ...payload, observer: by, symptom: each, isId: payload.value === id }];
+    const found = history.accessAt(op) === 'write' ? findPayload(history, op, key, id) : undefined;
+    if (found === undefined || op === by) return [];
+    const isId = found.value === id;
+    const payload = isId ? found : findPayload(history, op, key, ownTextOf(history, op, by))!;
+    return [{ ...payload, observer: by, symptom: each, isId }];
   };
   const { missedOp, failedOps = [], misapplied, edges = [] } = anomaly;
   const declared = [
@@ -106,6 +108,22 @@ function observerOf(history: History, { ops, detail }: Anomaly): number | undefi
 function idOf({ detail }: Anomaly): unknown {
   const { id, element, value, lost } = fieldsOf(detail);
   return id ?? element ?? value ?? (Array.isArray(lost) ? lost[0] : undefined);
+}
+
+/**
+ * A text that this write of several fields has introduced, such as the name of a job. A result that shows the
+ * write has that text, whereas it may well omit the last field.
+ */
+function ownTextOf(history: History, write: number, observer: number | undefined): Leaf | undefined {
+  const leaves = leavesOf(history.valueAt(write));
+  const texts = new Set(leaves.filter((leaf) => typeof leaf === 'string'));
+  if (leaves.length === 1 || texts.size === 0) return undefined;
+  const earlier = Array.from({ length: write }, (_, op) => op).filter(
+    (op) => history.typeAt(op) === 'invoke',
+  );
+  for (const op of [...earlier, ...(observer === undefined ? [] : [observer])])
+    for (const leaf of leavesOf(history.valueAt(op))) texts.delete(leaf as string);
+  return [...texts][0];
 }
 
 function resultOf(history: History, op: number): unknown {
