@@ -309,10 +309,10 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the smallest failing subset so far is shown',
     ],
     [
-      'Seeds in which `explain` looks for a real failure',
-      'src/engine/explain SEEDS_MAX',
+      'Simulated seeds in which `explain` looks for a real failure before real reruns',
+      'src/engine/explain SEEDS_BEFORE_RERUNS_MAX',
       '',
-      'it reports that none was found',
+      'the next `explain` resumes the search',
     ],
     ['Operations drawn in the timeline', 'reports/html BARS_MAX', '', 'a sample is drawn'],
     [

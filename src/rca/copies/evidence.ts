@@ -31,7 +31,7 @@ export function evidenceOf(suspect: Suspect, trail: Trail): Evidence | undefined
   return { suspect, trail, exposure: { op: exposer ?? op, response }, at };
 }
 
-/** A service that a node calls, such as Maelstrom's `lin-kv`, may keep a copy that the trail does not have. */
+/** A service that a node calls, such as Maelstrom's `lin-kv`, may keep a copy that the trail lacks. */
 function hasLeftNodes({ nodes, carriers, transfers }: Trail): boolean {
   const channels = new Set(carriers.flatMap(({ to, channel }) => (nodes.includes(to) ? [] : channel)));
   return [...channels].some((each) =>
