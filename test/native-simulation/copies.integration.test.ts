@@ -28,14 +28,31 @@ while True:
   'power.yaml': '- { at: 1, fault: power, for: 0.1 }',
 });
 
-it('names the mapped file whose page a power failure has taken', async () => {
-  // A power failure keeps an unsynced page in some seeds.
+/** A power failure keeps an unsynced page in some seeds. */
+async function runUntilFailure() {
   const test = 'test target.yaml --on sim --schedule power.yaml -t 2 -r 5 -c 1 --key-count 1 --recovery 2';
   let seed = 0;
   while ((await user.run(`${test} --no-report --seed ${seed}`)).exitCode !== 1)
     expect(seed++).toBeLessThan(20);
+}
+
+it('names the mapped file whose page a power failure has taken', async () => {
+  await runUntilFailure();
   await user.runHere('explain latest', { jobMs: 1000, interruptMs: 3500 });
   const { copies } = JSON.parse(user.read('runs/latest/explanation.json'));
   expect(copies.lanes[0].held).toContainEqual(expect.objectContaining({ state: 'written', file: 'table' }));
   expect(copies.marks.map(({ kind }) => kind)).toEqual(['acknowledged', 'lost', 'bad-read']);
+});
+
+it('follows the value in the simulator although the run was a real one', async () => {
+  await runUntilFailure();
+  // The run claims to be a real one, whose reruns take longer than the budget.
+  for (const [file, claims] of [
+    ['runs/latest/scenario.json', { on: 'docker' }],
+    ['runs/latest/result.json', { wallMs: 90_000 }],
+  ])
+    user.write(file, JSON.stringify({ ...JSON.parse(user.read(file)), ...claims }));
+  const { stdout } = await user.runHere('explain latest --budget 30', { jobMs: 1000 });
+  expect(stdout).toContain('The text below describes a simulated run with the same anomaly');
+  expect(JSON.parse(user.read('runs/latest/explanation.json')).simulatedCopies.lanes).toHaveLength(1);
 });

@@ -7,7 +7,7 @@ import { EXIT } from '../../core/verdict/verdict.ts';
 import { withdrawalOf } from '../../engine/explain/original-cause.ts';
 import { causeOfStored } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
-import { canSimulate, searchSimulator } from '../../engine/explain/simulator-search.ts';
+import { searchSimulator, simulatorSupport } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
@@ -154,7 +154,10 @@ async function explainReal(
   const budget = whole.less(reportReserveMs(budgetMs, context.clock.nowMs() - startMs));
 
   let search = NO_SEARCH;
-  if (!budget.isOver && (await canSimulate(scenario, context))) {
+  const support = await simulatorSupport(scenario, context);
+  if (!support.isSupported) terminal.note(`the test does not run in the simulator: ${support.reason}`);
+  // Simulated native programs are slow, and are worth their time only while the cause is not known.
+  else if (!budget.isOver && (!support.isOptIn || own.diagnosis === undefined)) {
     terminal.note(
       "looking for the same failure in the simulator: first with the run's faults, then with others",
     );

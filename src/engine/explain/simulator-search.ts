@@ -267,16 +267,22 @@ export function simulatedInput(scenario: Scenario): ScenarioInput {
   return { target, workload, nemeses, bug, ...nodes, settings, testsFirstStart, on: SIMULATOR };
 }
 
-/** Whether the simulator supports the target and its faults, without the user's choice of it. */
-export async function canSimulate(scenario: Scenario, { catalog }: Context): Promise<boolean> {
+export type SimulatorSupport =
+  /** `isOptIn` is true if the target may have native programs, whose simulated runs are slow. */
+  | { readonly isSupported: true; readonly isOptIn: boolean }
+  | { readonly isSupported: false; readonly reason: string };
+
+/** Whether the simulator supports the target and its faults. */
+export async function simulatorSupport(scenario: Scenario, { catalog }: Context): Promise<SimulatorSupport> {
   try {
     const { target, deployment, workload } = await assemble(
       await resolveScenario(simulatedInput(scenario), catalog),
       catalog,
     );
-    return !isOptIn({ target: target.plugin, deployment, workload: workload.name });
+    const setting = { target: target.plugin, deployment, workload: workload.name };
+    return { isSupported: true, isOptIn: isOptIn(setting) };
   } catch (thrown) {
-    if (thrown instanceof BadInputError) return false;
+    if (thrown instanceof BadInputError) return { isSupported: false, reason: thrown.message };
     throw thrown;
   }
 }

@@ -12,7 +12,7 @@ import type { LoadedTarget } from '../../target/kinds.ts';
 import type { ScoutSummary } from '../../views/scout.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
-import { canSimulate } from '../explain/simulator-search.ts';
+import { simulatorSupport } from '../explain/simulator-search.ts';
 import { WAIT } from '../pool/batch.ts';
 import { BACKGROUND_PROCESSES } from '../pool/launcher.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
@@ -53,7 +53,8 @@ export class Scout {
   static async start(soak: ScoutedSoak, context: Context): Promise<Scout | undefined> {
     const { input, firstSeed } = soak;
     const first = await scenarioOf({ input, open: 'sampled', seed: firstSeed }, context.catalog);
-    if (!(await canSimulate({ ...first, nemeses: [] }, context))) return undefined;
+    const support = await simulatorSupport({ ...first, nemeses: [] }, context);
+    if (!support.isSupported || support.isOptIn) return undefined;
     return new Scout(soak, (await context.catalog.target(input.target)).plugin, context);
   }
 
