@@ -155,8 +155,16 @@ class FinalReads {
     const done = history.pairOf(add);
     const at = timesOf(history, [done, read]);
     const completed = completionsOf(history, [add, read]);
+    const code = part.elements.code(element);
+    // If replicas disagree at the end, the history does not show whose elements will survive.
+    const rival = part.reads.findLast(
+      (each) =>
+        history.pairOf(each) > read &&
+        part.readAt(history, each).some((value) => part.elements.code(value) === code),
+    );
+    const dissent = rival === undefined ? '' : `; a concurrent read ${completed(rival)} still shows it`;
     return {
-      message: `${keyPrefix(part.key)}the final read ${completed(read)} lacks element ${text}, which was added ${completed(add)}`,
+      message: `${keyPrefix(part.key)}the final read ${completed(read)} lacks element ${text}, which was added ${completed(add)}${dissent}`,
       steps: [
         `Operation ${add}, the add of ${text}, completed at ${at(done)}.`,
         `Operation ${read}, a read, began at ${at(read)}, and does not show ${text}.`,

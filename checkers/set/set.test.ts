@@ -40,6 +40,13 @@ describe('set', () => {
     });
   });
 
+  it('says so when a concurrent read still shows the lost element', () => {
+    const messageOf = (fromMs) =>
+      check([op('add', 1, 0), op('read', [1], fromMs), op('read', [], 20)]).anomalies[0].message;
+    expect(messageOf(18)).toContain('; a concurrent read by process 18 at 0.02 s still shows it');
+    expect(messageOf(10)).not.toContain('concurrent');
+  });
+
   it('is invalid when an element is lost', () => {
     const result = check([op('add', 1, 0), op('add', 2, 10), op('read', [2], 20)]);
     expect(result.summary).toBe('2 elements added: 1 lost');
