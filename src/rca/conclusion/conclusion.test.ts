@@ -79,6 +79,18 @@ it('is about the write that the checker calls missed, and not about a later one'
   expect(textOf({ missedOp: 0 })).toContain('"write 3"');
 });
 
+it('is about the deletion that a read has missed, and not about the write that it returned', () => {
+  const history = historyOf([
+    { process: 0, f: 'write', key: 1, value: 5, fromMs: 0, toMs: 10 },
+    { process: 0, f: 'write', key: 1, value: null, fromMs: 20, toMs: 30 },
+    { process: 0, f: 'read', key: 1, value: null, output: 5, fromMs: 40, toMs: 50 },
+  ]);
+  history.accesses = { write: 'write' };
+  const anomaly = { type: 'nonlinearizable', message: 'a read was stale', ops: [0, 2, 4] };
+  const text = conclusionText({ history, faults: [kill(12)], anomaly, nodes, logs: [], results: [] });
+  expect(text).toMatch(/"write" on key 1 .*0\.030 s/);
+});
+
 describe('a deposed leader that serves a read', () => {
   const cut = { ...partition('21 12 23 32'), untilMs: 7000 };
   const logs = [line('n2', 300, 'became-leader {"term":1}'), line('n1', 900, 'became-leader {"term":2}')];
@@ -552,6 +564,11 @@ it("quotes a program's line that mentions faultline, but no line of faultline", 
     '{"antithesis_assert":{"id":"lost"}}',
   ])
     expect(textFor(text)).not.toContain('logged');
+});
+
+it('quotes a line without its colour codes', () => {
+  const logs = [line('n2', 800, '[\x1b[31mERR\x1b[0m] no space')];
+  expect(conclusionText(staleRead([kill(500)], { logs }))).toContain('n2 logged "[ERR] no space"');
 });
 
 it('finds a retry and a late message in the steps', () => {

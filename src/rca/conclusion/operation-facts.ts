@@ -19,9 +19,9 @@ import { endMsOf, type Scope, startMsOf } from './scope.ts';
 const WITNESS_OPS_MAX = 5;
 const RETRY_MS_MIN = 50;
 
-/** A write without an argument, such as a request for an id, has no value that a conclusion could follow. */
+/** A write with neither an argument nor a key, such as a request for an id, changes nothing that is read. */
 function isUpdate(history: History, op: number): boolean {
-  return (history.valueAt(op) ?? null) !== null && history.accessAt(op) === 'write';
+  return (history.valueAt(op) ?? history.keyAt(op) ?? null) !== null && history.accessAt(op) === 'write';
 }
 
 function requestOf(history: History, op: number): string {

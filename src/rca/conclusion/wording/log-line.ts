@@ -4,9 +4,10 @@ import { fieldsOf } from '../facts.ts';
 import { clipped } from './phrases.ts';
 
 const LOG_CHARS_MAX = 100;
+const COLOUR_CODES = /\p{Cc}\[[\d;]*m/gu;
 
 export function logClause({ node, text }: LogLine): string {
-  return `${node} logged "${clipped(logText(text), LOG_CHARS_MAX).replace(/\.$/, '')}"`;
+  return `${node} logged "${clipped(logText(text.replace(COLOUR_CODES, '')), LOG_CHARS_MAX).replace(/\.$/, '')}"`;
 }
 
 /** A structured line becomes its name and its scalar fields: `truncated: from 7, to 5`. */
