@@ -54,15 +54,13 @@ const isolate = (seconds, node, others) =>
 const ALL = ['db-1', 'db-2', 'db-3'];
 
 /** A power failure keeps unsynced data in some seeds, so the first seed that fails is explained. */
-async function explained(flaws, ops, { workload = 'register', file = 'db.yaml', replaysMax = 3 } = {}) {
+async function explained(flaws, ops, options = {}) {
+  const { workload = 'register', file = 'db.yaml', replaysMax = 3, isMinimal = false } = options;
   const plan = { version: 1, ops };
   for (let seed = 0; seed < 30; seed++) {
-    const options = { workload, on: 'sim', concurrency: 3, seed, settings: { flaws } };
+    const input = { workload, on: 'sim', concurrency: 3, seed, settings: { flaws } };
     const nemeses = ['power', 'kill', 'partition'];
-    const scenario = await resolveScenario(
-      { target: path.join(user.dir, file), nemeses, ...options },
-      catalog,
-    );
+    const scenario = await resolveScenario({ target: path.join(user.dir, file), nemeses, ...input }, catalog);
     const failure = worstFailure((await run({ scenario, plan, catalog })).results);
     if (failure === null) continue;
     const smallest = { version: 1, scenario, plan, failure };
@@ -72,12 +70,7 @@ async function explained(flaws, ops, { workload = 'register', file = 'db.yaml', 
       return observe(each, catalog, { hasActions: true });
     };
     const replay = await withFinding(await record(smallest), smallest, record);
-    const cause = await causeOfReplay(
-      { smallest, pairs: [], isMinimal: false },
-      replay,
-      NOT_MEASURED,
-      catalog,
-    );
+    const cause = await causeOfReplay({ smallest, pairs: [], isMinimal }, replay, NOT_MEASURED, catalog);
     expect(replays).toBeLessThanOrEqual(replaysMax);
     // Times and lines depend on the seed and on the fixture's layout.
     const text = cause.conclusion
@@ -128,6 +121,15 @@ describe('a write that is gone', () => {
     );
     expect(text).toContain('db-2 became the leader by T');
     expect(diagnosis.stage).toBe('replicated');
+  });
+
+  it('was dropped for the new leader, and not for the node that had spoken last', async () => {
+    const heal = fault(3, 'stop-partition', ['db-1']);
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), heal, op(8, 1, 'read')];
+    const { text } = await explained('failover,unreplicated,resyncs', ops);
+    expect(text).toContain(
+      'db-2 became the leader by T.\ndb-1 dropped it by truncating log at T, after a message from db-2,',
+    );
   });
 
   it('was accepted by a leader whose successor had already been elected', async () => {
@@ -181,6 +183,19 @@ describe('a read that misses a write', () => {
     const ops = [...others, op(2, 0, 'add', 9), op(2.5, 2, 'read')];
     const { text } = await explained('skips-9,offsets', ops, { workload: 'set', replaysMax: 4 });
     expect(text).toContain('No node had sent it to db-3');
+  });
+
+  it('names the node that got the write after its acknowledgement', async () => {
+    const { text } = await explained('skips-last', [op(2, 0, 'write', 4711), op(2.5, 2, 'read')]);
+    expect(text).toContain('db-2 received it later, but no node had sent it to db-3');
+  });
+
+  it.each([true, false])('names a concurrent write only if the run is minimal: %s', async (isMinimal) => {
+    const ops = [op(2, 1, 'add', 4711), op(2, 2, 'add', 1234), op(2.5, 2, 'read')];
+    const { text } = await explained('no-apply', ops, { workload: 'set', isMinimal });
+    expect(/The failure needs "add \d+" on key 0, which ran on db-\d at the same time/.test(text)).toBe(
+      isMinimal,
+    );
   });
 
   it('came before a restarted node had recovered its file', async () => {

@@ -4,7 +4,7 @@ import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
-import { conclusionOfCopies, isDecisive, mayNeedCopies } from '../../rca/copies/conclusion.ts';
+import { conclusionOfCopies, isDecisive, supersedes } from '../../rca/copies/conclusion.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
@@ -66,7 +66,7 @@ export async function causeOfReplay(
     }),
     ...(finding && { copies: pictureOf(finding, faults) }),
     ...(original &&
-      !(ofCopies && mayNeedCopies(original)) && { originalConclusion: diagnosisSentences(original) }),
+      !(decisive && supersedes(decisive, original)) && { originalConclusion: diagnosisSentences(original) }),
     firstViolation: firstViolationOf(results),
     ...(anomaly && { anomaly: anomaly.message }),
     ...timelines,

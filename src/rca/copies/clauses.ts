@@ -108,6 +108,8 @@ export class Clauses {
     const received = isAlone ? 'no other node had it' : `${some(holders)} had received it`;
     if (showsSyncs && synced.length === 0)
       return `, when ${received} and ${isAlone ? `${from} had not` : 'no node had'} synced it`;
+    if (showsSyncs && !synced.includes(from) && synced.length === trail.nodes.length - 1)
+      return `, when ${nodesText(synced, trail.nodes)} had synced it but ${from} had not`;
     if (showsSyncs && !isAlone) return `, when ${some(synced)} had synced it`;
     // The time of a write to a mapped file is not known.
     return `, when ${!trail.hasMappedCopy && stored.length > 0 && !isAlone ? `${some(stored)} had stored it` : received}`;
@@ -128,14 +130,23 @@ export class Clauses {
     const { path } = loss.copy.file;
     if (loss.removal === 'power') return `, because the write to ${path} was not synced`;
     if (loss.removal === 'name') return `, because the name of ${path} was not synced`;
-    const trail = this.#trail;
-    const isReceipt = ({ from, to, received }: Transfer): boolean =>
-      to === node && from !== node && trail.nodes.includes(from) && received < loss.at;
-    const last = trail.transfers.findLast(isReceipt);
-    const isRecent =
-      last && trail.differences.msAt(loss.at) - trail.differences.msAt(last.received) < RECENT_MS;
-    const isPrompted = isRecent && loss.removal !== 'wipe' && !isHeld(trail.holding(last.from, last.sent));
+    const last = loss.removal === 'wipe' ? undefined : this.#promptOf(node, loss.at);
+    const isPrompted = last !== undefined && !isHeld(this.#trail.holding(last.from, last.sent));
     return `${this.#site(loss.at)}${isPrompted ? `, after a message from ${last.from}, which lacked it` : ''}`;
+  }
+
+  /** The last message before this moment from the newest leader, or else from the only recent sender. */
+  #promptOf(node: string, at: number): Transfer | undefined {
+    const { transfers, nodes, differences } = this.#trail;
+    const since = differences.momentAt(differences.msAt(at) - RECENT_MS);
+    const recent = transfers.filter(
+      ({ from, to, received }) =>
+        to === node && from !== node && nodes.includes(from) && received > since && received < at,
+    );
+    const senders = [...new Set(recent.map(({ from }) => from))];
+    // Nodes exchange heartbeats all the time, so the last of several senders may be a bystander.
+    const sender = senders.length === 1 ? senders[0] : this.#finding.leaders.begunBy(at).at(-1)?.node;
+    return recent.findLast(({ from }) => from === sender);
   }
 
   /** What the node had of the write when the copies are counted. Empty if it had lost the write. */
@@ -159,7 +170,9 @@ export class Clauses {
     if (attempt === undefined) {
       const [invoked, { sent }] = [trail.differences.invokedAt(suspect.op), exposure.response];
       const obstacle = this.#obstacle(node, trail.holders(sent), invoked, sent);
-      return `no node had sent it to ${node}${obstacle && ` (the write came ${obstacle})`}`;
+      const later = trail.holders(at).filter((each) => !trail.holders(sent).includes(each));
+      const spread = later.length === 0 ? '' : `${nodesText(later, trail.nodes)} received it later, but `;
+      return `${spread}no node had sent it to ${node}${obstacle && ` (the write came ${obstacle})`}`;
     }
     const { from, sent } = attempt;
     const obstacle = this.#obstacle(node, [from], sent, sent);
@@ -241,7 +254,10 @@ export class Clauses {
     const isRecent = sinceMs >= 0 && sinceMs < RECENT_MS && !election!.isObserved;
     const when = isRecent ? `${duration(sinceMs)} later` : `at ${this.#time(sent)}`;
     const others = sources.filter((node) => node !== from);
-    const alone = isLocal && this.#trail.nodes.length > 1 ? ', without hearing from another node' : '';
+    const isDiscarded = this.#finding.kind === 'not-applied' && path.later?.hasWrite === false;
+    // No other node could have helped a node that has the write and never shows it.
+    const isAlone = isLocal && this.#trail.nodes.length > 1 && !isDiscarded;
+    const alone = isAlone ? ', without hearing from another node' : '';
     const state = others.length > 0 ? `the state of ${listed(others)}` : `its own state${alone}`;
     const server = election?.node === from ? from : this.#withRole(from, sent);
     const observer = suspect.observer!;

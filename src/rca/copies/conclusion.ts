@@ -1,4 +1,5 @@
 /** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
+import { recipientOf } from '../../core/history/recipient.ts';
 import type { Cause } from '../../views/report.ts';
 import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
@@ -8,10 +9,11 @@ import { clauseOf } from '../conclusion/wording/clauses.ts';
 import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
 import { outcomeSentence } from '../conclusion/wording/outcome.ts';
-import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
+import { listed, moment, operationText, sentence } from '../conclusion/wording/phrases.ts';
 import type { SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import { findingSentences } from './sentences.ts';
+import { overlappingWrite } from './suspects.ts';
 
 type Defect = NonNullable<Cause['diagnosis']>;
 
@@ -37,11 +39,22 @@ const STAGES_OF_COPIES: readonly Diagnosis['stage'][] = [
   'returned',
   'unknown',
 ];
+/** A change of leader breaks many calls, and the decoded ones cannot show which of them concern the write. */
+const KINDS_OF_FAILOVER: readonly Finding['kind'][] = [
+  'failover',
+  'former-leader-write',
+  'former-leader-read',
+];
 const FAULTS_LISTED_MAX = 3;
 
-/** False if the experiments could not change the conclusion. */
+/** False if the experiments could change the conclusion only by showing a failover. */
 export function mayNeedCopies(diagnosis: Diagnosis | undefined): boolean {
   return diagnosis === undefined || STAGES_OF_COPIES.includes(diagnosis.stage);
+}
+
+/** Whether the finding makes this diagnosis of the decoded calls obsolete, if it is decisive. */
+export function supersedes(finding: Finding, diagnosis: Diagnosis | undefined): boolean {
+  return mayNeedCopies(diagnosis) || KINDS_OF_FAILOVER.includes(finding.kind);
 }
 
 /** Decoded calls quote statements and source lines, so they lead unless the data had several copies. */
@@ -49,13 +62,20 @@ export function isDecisive(
   finding: Finding | undefined,
   diagnosis: Diagnosis | undefined,
 ): finding is KnownFinding {
-  if (finding === undefined || finding.kind === 'unknown' || !mayNeedCopies(diagnosis)) return false;
-  if (diagnosis === undefined || diagnosis.stage === 'unknown') return true;
+  if (finding === undefined || finding.kind === 'unknown' || !supersedes(finding, diagnosis)) return false;
   const { kind, trail, leaders } = finding;
-  if (kind === 'stale' || kind === 'applied-late' || kind === 'not-applied') return false;
+  if (diagnosis === undefined || diagnosis.stage === 'unknown' || KINDS_OF_FAILOVER.includes(kind))
+    return true;
+  if (kind === 'stale' || kind === 'not-applied') return false;
+  const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
+  // The calls show only that a replica has not returned the write, and not that it had stored the write.
+  if (kind === 'applied-late')
+    return (
+      storing.includes(finding.node) &&
+      trail.receiptsOf(finding.node, finding.at).some(({ from }) => storing.includes(from))
+    );
   // A read cannot have gone wrong by missing a write that its nodes had lost.
   if (diagnosis.stage === 'returned') return kind === 'lost' || kind === 'forgotten';
-  const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
   return diagnosis.stage === 'observed' || leaders.terms.length > 0 || storing.length > 1;
 }
 
@@ -70,6 +90,7 @@ export function conclusionOfCopies(
   const violation = story.facts.find(({ kind }) => kind === 'violation');
   const context = [
     ...neededFaults(input),
+    ...neededRival(input, finding),
     ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
   ];
   return {
@@ -90,6 +111,17 @@ function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
   const fault = input.faults.findLast(({ atMs, nodes }) => atMs < readMs && nodes.includes(finding.node));
   const line = fault && novelLogLine(input, { sinceMs: fault.atMs, nodes: [finding.node] });
   return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];
+}
+
+/** In a large run many writes overlap by chance. In a minimal run, shrinking has shown that this one matters. */
+function neededRival({ history, isMinimal }: ConclusionInput, { kind, suspect }: KnownFinding): string[] {
+  const rival = isMinimal && kind === 'not-applied' ? overlappingWrite(history, suspect) : undefined;
+  if (rival === undefined) return [];
+  const node = recipientOf(history, rival);
+  const place = node === undefined ? '' : ` on ${node}`;
+  return [
+    `the failure needs ${operationText(history, rival)}, which ran${place} at the same time as the write`,
+  ];
 }
 
 function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {

@@ -36,3 +36,20 @@ it('has the acknowledgement of a value that has stayed among the nodes', () => {
 it('is missing if a service may have a copy', () => {
   expect(evidence('lin-kv')).toBeUndefined();
 });
+
+it('takes a response for the acknowledgement although the client has not read its last byte', () => {
+  const { history } = recorded(1, 'n2');
+  const send = (node, text) => ({ kind: 'send', node, isOpener: node === 'c0', data: Buffer.from(text) });
+  const receive = (node, bytes) => ({ kind: 'receive', node, isOpener: node === 'c0', bytes });
+  const actions = [
+    { kind: 'history' },
+    { kind: 'connect', node: 'c0', peer: 'n1' },
+    ...[send('c0', 'hello'), receive('n1', 5), send('n1', 'hi'), receive('c0', 2)],
+    ...[send('c0', 'write'), receive('n1', 5), send('n1', 'ok\r\n'), receive('c0', 3)],
+    { kind: 'history' },
+    receive('c0', 1),
+  ].map((action, timeNs) => ({ ...action, timeNs, connection: 1, operation: 0 }));
+  const run = { history, actions };
+  const { response } = new Trail(new Differences(run, run), transfersOf(actions), ['n1']).exchangeOf(0);
+  expect(String(actions[response.sent].data)).toBe('ok\r\n');
+});

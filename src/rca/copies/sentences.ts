@@ -69,7 +69,10 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     case 'failover': {
       const leader = finding.election;
       const read = path?.sources?.includes(leader.node) ? say.read(leader) : [];
-      return [spread, [...say.state(leader.node), ...losses], [say.election(leader), ...read]];
+      const isEarly = ([, loss]: [string, Loss]): boolean => trail.differences.msAt(loss.at) <= leader.fromMs;
+      const [early, late] = [lost.filter(isEarly), lost.filter((each) => !isEarly(each))];
+      const before = [...say.state(leader.node), ...say.losses(early)];
+      return [spread, before, [say.election(leader), ...say.losses(late), ...read]];
     }
     case 'former-leader-write': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} had not stepped down`;

@@ -93,6 +93,13 @@ export function returnedWrite(history: History, { observer, key, op }: Suspect):
   return write === undefined ? undefined : findPayload(history, write, key);
 }
 
+/** Another acknowledged write to the same key that was in flight together with the suspect. */
+export function overlappingWrite(history: History, { op, key }: Suspect): number | undefined {
+  return writesBefore(history, history.pairOf(op), key).find(
+    (each) => each !== op && history.outcomeOf(each) === 'ok' && history.pairOf(each) > op,
+  );
+}
+
 /** A witness may continue after the wrong result. Unless its checker names that, it is the last read. */
 function observerOf(history: History, { ops, detail }: Anomaly): number | undefined {
   const { culprit, last } = fieldsOf(detail);

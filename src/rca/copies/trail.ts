@@ -172,7 +172,8 @@ export class Trail {
   exchangeOf(op: number): { readonly request: Transfer; readonly response: Transfer } | undefined {
     const { differences, nodes } = this;
     const [invoked, completed] = [differences.invokedAt(op), differences.completedAt(op)];
-    const during = this.transfers.filter(({ sent, received }) => sent > invoked && received < completed);
+    // A client may act on a response before it has read the last bytes, such as the end of a line.
+    const during = this.transfers.filter(({ sent, firstRead }) => sent > invoked && firstRead < completed);
     const requests = during.filter(
       ({ from, sent }) => !nodes.includes(from) && differences.actions[sent]!.operation === op,
     );

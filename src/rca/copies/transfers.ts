@@ -10,7 +10,8 @@ export interface Transfer {
   /** The connection, or on `Env` the two machines. A request and its response have the same channel. */
   readonly channel: string;
   readonly sent: number;
-  /** When the recipient's program read the last byte, or `NEVER`. */
+  /** When the recipient's program read the first and the last byte, or `NEVER`. */
+  firstRead: number;
   received: number;
 }
 
@@ -26,7 +27,7 @@ export function transfersOf(actions: readonly ProgramAction[]): Transfer[] {
   const envelopes = new Map<number, Transfer>();
   const directions = new Map<string, Unread>();
   const add = (from: string, to: string, channel: string, sent: number): Transfer =>
-    transfers[transfers.push({ from, to, channel, sent, received: NEVER }) - 1]!;
+    transfers[transfers.push({ from, to, channel, sent, firstRead: NEVER, received: NEVER }) - 1]!;
   for (const [at, action] of actions.entries()) {
     const { kind, node } = action;
     if (kind === 'message')
@@ -34,7 +35,7 @@ export function transfersOf(actions: readonly ProgramAction[]): Transfer[] {
     else if (kind === 'delivery') {
       const transfer = envelopes.get(action.id);
       // The network may deliver a message twice.
-      if (transfer?.received === NEVER) transfer.received = at;
+      if (transfer?.received === NEVER) Object.assign(transfer, { firstRead: at, received: at });
     } else if (kind === 'connect' || kind === 'datagram') {
       directions.set(`${action.connection} true`, { transfers: [], to: action.peer });
       directions.set(`${action.connection} false`, { transfers: [], to: node });
@@ -56,6 +57,7 @@ function read(unread: Unread | undefined, bytes: number, at: number): void {
     const count = Math.min(left, first.bytes);
     left -= count;
     first.bytes -= count;
+    first.transfer.firstRead = Math.min(first.transfer.firstRead, at);
     if (first.bytes === 0) unread.transfers.shift()!.transfer.received = at;
   }
 }
