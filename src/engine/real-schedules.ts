@@ -7,6 +7,7 @@ import { scheduleOfRun } from '../rca/schedule/schedule.ts';
 import { scheduledRounds } from '../rca/schedule/scheduled-rounds.ts';
 import type { SearchStart } from '../rca/schedule/shrink-schedule.ts';
 import { periodOf } from '../rca/timeline.ts';
+import { isLeaderUnknown } from '../run/blind-selectors.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { nemesesOf } from './recheck.ts';
@@ -27,7 +28,9 @@ export async function realSchedules(
 ): Promise<RealSchedules> {
   const { faults, results, wallMs, evidence } = result!;
   const nemeses = await nemesesOf(scenario, catalog);
-  const original = scheduleOfRun({ scenario, history, faults }, nemeses);
+  const { plugin: target } = await catalog.target(scenario.target);
+  const run = { scenario, history, faults, isLeaderUnknown: isLeaderUnknown(target) };
+  const original = scheduleOfRun(run, nemeses);
   const found = anomaliesLike(failure, results)[0]!;
   const { fromMs, untilMs } = periodOf(history, found);
   const whole = {

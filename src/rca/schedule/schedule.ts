@@ -5,6 +5,7 @@
 import { type ScheduledFault, scheduledEndNs } from '../../core/faults/fault-schedule.ts';
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { ROLE_SELECTORS } from '../../core/faults/victims.ts';
 import type { History } from '../../core/history/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
 
@@ -20,6 +21,7 @@ export interface Schedule {
 
 /** Selectors that draw nodes at random. They are replaced by the nodes that they drew. */
 const RANDOM_SELECTORS = ['one', 'minority', 'majority', 'random-halves'];
+const GROUP_SELECTORS = ['all', 'followers'];
 /** Load before the first fault, between two faults, and after the last. */
 const IDLE_S = { first: 1, between: 2, last: 1 };
 const FAULT_S_MIN = 0.1;
@@ -32,6 +34,8 @@ interface FinishedRun {
   readonly scenario: Scenario;
   readonly history: History;
   readonly faults: readonly FaultRecord[];
+  /** The selectors that need a leader have then drawn their nodes at random. */
+  readonly isLeaderUnknown?: boolean;
 }
 
 /** A fault that is too small to count as a test may still have caused the failure. */
@@ -49,6 +53,7 @@ export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Sc
   const startMs = history.length === 0 ? 0 : history.timeNsAt(0) / 1e6;
   const secondsOf = (ms: number) => rounded(Math.max(0, ms - startMs) / 1000);
   const effective = run.faults.filter(hadEffect);
+  const replaced = unrepeatableSelectors(run, nemeses);
   const faults = effective.flatMap((fault, i): ScheduledFault[] => {
     const nemesis = nemeses.find(({ name }) => name === fault.nemesis)!;
     const untilS = fault.untilMs === null ? timeLimitS : secondsOf(fault.untilMs);
@@ -63,13 +68,28 @@ export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Sc
       : coarsePeriod(secondsOf(fault.atMs), untilS, limitS);
     if (forS <= 0) return [];
     const name = nemesis.faults.length === 1 ? nemesis.name : fault.f;
-    return [{ atS, forS, fault: name, ...aimOf(fault, valueOfFault(history, fault), nemesis), line: 0 }];
+    const aim = aimOf(fault, valueOfFault(history, fault), nemesis, replaced);
+    return [{ atS, forS, fault: name, ...aim, line: 0 }];
   });
   return {
     faults: faults.sort((a, b) => a.atS - b.atS),
     ...rest,
     timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))),
   };
+}
+
+/** The selectors that would choose other nodes in a schedule than they did in the run. */
+function unrepeatableSelectors(run: FinishedRun, nemeses: readonly Nemesis[]): string[] {
+  const { nemesisTargets = [] } = run.scenario;
+  // A word that is no selector names nodes or a role, and the selectors have chosen only among those.
+  const isConfined = nemesisTargets.some(
+    (word) => !nemeses.some(({ targets }) => Object.hasOwn(targets, word)),
+  );
+  return [
+    ...RANDOM_SELECTORS,
+    ...(run.isLeaderUnknown ? ROLE_SELECTORS : []),
+    ...(isConfined ? GROUP_SELECTORS : []),
+  ];
 }
 
 type Period = Pick<ScheduledFault, 'atS' | 'forS'>;
@@ -96,9 +116,10 @@ function aimOf(
   fault: FaultRecord,
   value: Fields,
   nemesis: Nemesis,
+  replacedSelectors: readonly string[],
 ): Pick<ScheduledFault, 'on' | 'settings' | 'texts'> {
   const selector = String(value.target ?? value.shape);
-  const isKept = Object.hasOwn(nemesis.targets, selector) && !RANDOM_SELECTORS.includes(selector);
+  const isKept = Object.hasOwn(nemesis.targets, selector) && !replacedSelectors.includes(selector);
   const sizes: Fields = { ...value, ...(typeof value.shape === 'object' && value.shape) };
   const settings = Object.keys({ ...nemesis.settings, ...nemesis.parameters }).flatMap((name) =>
     typeof sizes[name] === 'number' ? [[name, sizes[name]] as const] : [],

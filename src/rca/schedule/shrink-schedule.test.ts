@@ -35,6 +35,25 @@ it('a schedule keeps roles, names random victims, omits faults without effect, a
   ]);
 });
 
+it.each([
+  ['followers', {}, [], 'followers'],
+  ['followers', { isLeaderUnknown: true }, [], 'db-1'],
+  ['followers', {}, ['db'], 'db-1'],
+  ['all', {}, ['db'], 'db-1'],
+  ['leader', {}, ['db', 'leader'], 'leader'],
+])(
+  'a kill of %s in a run with %j and the targets %j is scheduled on %s',
+  (target, more, nemesisTargets, on) => {
+    const value = { nodes: ['db-1'], target, effect: { count: 1 } };
+    const history = History.of(
+      ['invoke', 'info'].map((type) => ({ type, process: 'nemesis', f: 'kill', value, timeNs: 0 })),
+    );
+    const scenario = { nodes: 3, timeLimitS: 10, nemesisTargets };
+    const run = { scenario, history, faults: faultsOf(history, [kill]), ...more };
+    expect(scheduleOfRun(run, [kill]).faults[0].on).toEqual([on]);
+  },
+);
+
 it('a schedule keeps every step fault of a round, with its step, its message and the shared heal', () => {
   const aim = { nodes: ['api'], step: 'INSERT', at: 'reply' };
   const ops = [
