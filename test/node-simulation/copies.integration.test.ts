@@ -7,6 +7,7 @@ import { withFinding } from '../../src/engine/explain/followed-replay.ts';
 import { observe } from '../../src/engine/explain/observed-replay.ts';
 import { causeOfReplay } from '../../src/engine/explain/replay-cause.ts';
 import { worstFailure } from '../../src/engine/shrink.ts';
+import { findingOf } from '../../src/rca/copies/finding.ts';
 import { followValue } from '../../src/rca/copies/follow-value.ts';
 import { findingSentences } from '../../src/rca/copies/sentences.ts';
 import { NOT_MEASURED } from '../../src/rca/explain.ts';
@@ -132,6 +133,17 @@ describe('a write that is gone', () => {
     );
   });
 
+  it('is not blamed on the leader of another shard, although the source of the read is not known', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
+    const { finding } = (await explained('failover,unreplicated', ops)).replay;
+    const [first, second] = finding.leaders.terms;
+    const terms = [first, { ...first, node: 'db-3', fromMs: first.fromMs + 1 }, second];
+    expect(findingOf(finding, { ...finding.path, sources: undefined }, terms)).toMatchObject({
+      kind: 'failover',
+      election: { node: 'db-2' },
+    });
+  });
+
   it('was accepted by a leader whose successor had already been elected', async () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 0, 'write', 4711), op(4, 1, 'read')];
     const { text } = await explained('failover', ops);
@@ -215,6 +227,13 @@ describe('a read that misses a write', () => {
     const { text } = await explained(flaw, [op(2, 0, 'write', 4711), op(2.1, 2, 'read')]);
     expect(text).toContain(headline);
     expect(text).toContain(later);
+  });
+
+  it('names a crash since the write, although the key has been used after it', async () => {
+    const restart = [fault(2.2, 'kill', ['db-1']), fault(2.3, 'start', ['db-1'])];
+    const ops = [op(2, 0, 'add', 4711), ...restart, op(2.8, 0, 'add', 1234), op(3, 0, 'read')];
+    const { text } = await explained('late-recovery', ops, { workload: 'set' });
+    expect(text).toContain('db-1 restarted at T, after a kill at T');
   });
 
   it('followed a repeat of the older write', async () => {

@@ -66,11 +66,12 @@ export function isDecisive(
   const { kind, trail, leaders } = finding;
   if (diagnosis === undefined || diagnosis.stage === 'unknown' || KINDS_OF_FAILOVER.includes(kind))
     return true;
-  if (kind === 'stale' || kind === 'not-applied') return false;
+  if (kind === 'stale') return false;
   const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
   // The calls show only that a replica has not returned the write, and not that it had stored the write.
-  if (kind === 'applied-late')
+  if (kind === 'applied-late' || kind === 'not-applied')
     return (
+      diagnosis.stage === 'observed' &&
       storing.includes(finding.node) &&
       trail.receiptsOf(finding.node, finding.at).some(({ from }) => storing.includes(from))
     );

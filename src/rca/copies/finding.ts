@@ -81,10 +81,9 @@ function lackingLeader({ trail, leaders, path, exposure, at }: Facts): Mechanism
   };
   // The leader of a system with shards need not be a replica of this data.
   const isReplica = ({ node }: NodeSpan): boolean =>
-    path?.sources === undefined ||
-    path.sources.includes(node) ||
+    (path?.sources ?? [path?.response.from]).includes(node) ||
     trail.carriers.some(({ to }) => to === node) ||
-    (path.returned?.trail.filesOf(node).length ?? 0) > 0;
+    (path?.returned?.trail.filesOf(node).length ?? 0) > 0;
   const { sent } = exposure.response;
   const former = leaders.at(sent).find(({ node }) => trail.memoryOf(node).some(({ from }) => from <= sent));
   const election = leaders

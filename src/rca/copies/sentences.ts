@@ -98,9 +98,14 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       return [[say.exposure()], [...say.state(node), restart], missed, say.laterRead()];
     }
     case 'applied-late':
-      return [[say.exposure()], [...say.state(finding.node), ...missed], say.laterRead()];
-    case 'not-applied':
-      return [[say.exposure()], [...say.state(finding.node), ...missed], [...say.laterRead(), NOT_APPLIED]];
+    case 'not-applied': {
+      const { node } = finding;
+      const received = trail.memoryOf(node)[0]?.from ?? at;
+      const downtime = trail.downtimesOf(node).find(({ from, until }) => from > received && until < at);
+      const state = [...say.state(node), ...(downtime ? [say.restart(node, downtime)] : [])];
+      const doubt = finding.kind === 'not-applied' ? [NOT_APPLIED] : [];
+      return [[say.exposure()], [...state, ...missed], [...say.laterRead(), ...doubt]];
+    }
     case 'rejected':
       return [spread, [...elected, ...say.read(election)]];
     case 'repeated': {
