@@ -104,6 +104,12 @@ describe('a write that is gone', () => {
     expect(conclusion[1]).toMatch(/\(server\.mjs:\d+/);
   });
 
+  it('is not pictured as durable if its file has lost its name', async () => {
+    const { text, copies } = await explained('unsynced-name,unreplicated', powerFailure(ALL));
+    expect(text).toContain('because the name of segment was not synced');
+    expect(copies.lanes[0].held.map(({ state }) => state)).toEqual(['memory', 'written']);
+  });
+
   it('was only in memory, on a node that relayed it too', async () => {
     const { text } = await explained('no-disk', powerFailure(ALL));
     expect(text).toContain('Every copy of a write was lost.\ndb-2 acknowledged "write 4711"');

@@ -12,7 +12,7 @@ const KEYS: Readonly<Partial<Record<Kind, { readonly meaning: string; readonly s
   missed: { meaning: 'message not received', symbol: 'M-5 0a5 5 0 1 0 10 0a5 5 0 1 0-10 0m1.5 3.5l7-7' },
   acknowledged: { meaning: 'write acknowledged', symbol: 'M-5 0l3.5 4l6.5-9' },
   rejected: { meaning: 'write rejected', symbol: 'M-5-5h10v10h-10zm2 5h6' },
-  lost: { meaning: 'last copy lost', symbol: 'M-4-4l8 8m0-8l-8 8' },
+  lost: { meaning: 'copy lost', symbol: 'M-4-4l8 8m0-8l-8 8' },
   returned: { meaning: 'read with the value', symbol: 'M-3 0a3 3 0 1 0 6 0a3 3 0 1 0-6 0' },
   'bad-read': { meaning: 'bad read', symbol: 'M0-6l6 6l-6 6l-6-6z' },
 };

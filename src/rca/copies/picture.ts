@@ -68,7 +68,10 @@ function heldCopies(trail: Trail, node: string): HeldCopy[] {
     return { from, until: Math.min(until, discard ?? NEVER) };
   });
   const periods: { file: string; written: number; synced: number; removed: number; isMapped: boolean }[] = [];
-  for (const { file, written, synced, removed, isMapped } of trail.filesOf(node)) {
+  for (const copy of trail.filesOf(node)) {
+    const { file, written, removed, isMapped } = copy;
+    // Synced data was never durable if a power failure could take the name of its file.
+    const synced = copy.removal === 'name' ? NEVER : copy.synced;
     const open = periods.findLast((each) => each.file === file.path && each.removed >= written);
     if (open === undefined) periods.push({ file: file.path, written, synced, removed, isMapped });
     else
