@@ -114,7 +114,7 @@ function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
   return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];
 }
 
-/** In a large run many writes overlap by chance. In a minimal run, shrinking has shown that this one matters. */
+/** Many writes overlap by chance, but in a minimal run, shrinking has shown that this one matters. */
 function neededRival({ history, isMinimal }: ConclusionInput, { kind, suspect }: KnownFinding): string[] {
   const rival = isMinimal && kind === 'not-applied' ? overlappingWrite(history, suspect) : undefined;
   if (rival === undefined) return [];
