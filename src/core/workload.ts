@@ -101,8 +101,8 @@ export interface Workload {
   /** The seconds that the final reads take even in a healthy system, which a real soak reserves. */
   finalReadsS?(options: WorkloadOptions): number;
   /**
-   * Its operations leave work that the final reads wait for. A real soak samples no higher rate than this,
-   * because the backlog would outlast its budget.
+   * The highest rate that a real soak samples. A workload sets it if its operations leave a backlog that the
+   * final reads wait for, and that would otherwise outlast the soak's budget.
    */
   readonly realRateMax?: number;
   /** In place of `finalGenerator`: final reads that only an external server under faults gets. */

@@ -24,14 +24,18 @@ export function convergenceS({ recoveryS = RECOVERY_S }: WorkloadOptions): numbe
   return recoveryS + CONVERGENCE_S;
 }
 
+function roundCountOf(options: WorkloadOptions): number {
+  return Math.ceil(convergenceS(options) / ROUND_S) + 1;
+}
+
 /** The time from the first of the final rounds to the last. */
 export function finalRoundsS(options: WorkloadOptions): number {
-  return ROUND_S * (Math.ceil(convergenceS(options) / ROUND_S) + 1);
+  return ROUND_S * roundCountOf(options);
 }
 
 export function finalRounds(keys: readonly Key[], options: WorkloadOptions): GeneratorLike {
   const reads = keys.map((key) => ({ f: 'read', key, value: null }));
-  const rounds = finalRoundsS(options) / ROUND_S;
+  const rounds = roundCountOf(options);
   const all = concat(cycle(concat(...reads, sleep(ROUND_S * NS_PER_S)), rounds), ...reads);
   // Consecutive threads use different nodes.
   return onThreads((thread) => thread >= 0 && thread < options.nodeCount, eachThread(all));

@@ -4,9 +4,8 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { SiteOf } from '../../rca/copies/clauses.ts';
 import { mayNeedCopies } from '../../rca/copies/conclusion.ts';
-import { followValue, type Recorder } from '../../rca/copies/follow-value.ts';
+import { followValue, leaderTermsOf, type Recorder } from '../../rca/copies/follow-value.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
-import { nodeSpansOf } from '../../views/node-spans.ts';
 import { type ObservedReplay, unshrunkRun } from './observed-replay.ts';
 import { sourceLocator } from './source-frames.ts';
 
@@ -18,9 +17,8 @@ export async function withFinding(
   const { anomaly, lines: logs } = replay;
   if (anomaly === undefined) return replay;
   const run = { ...replay, anomaly, logs, nodes: nodesOfScenario(reproduction.scenario) };
-  const leaders = nodeSpansOf({ ...run, endMs: Infinity }).filter(({ kind }) => kind === 'leader');
-  if (leaders.length < 2 && !mayNeedCopies(diagnose({ ...run, unshrunk: unshrunkRun(replay) })))
-    return replay;
+  const mayHaveFailover = leaderTermsOf(run).length > 1;
+  if (!mayHaveFailover && !mayNeedCopies(diagnose({ ...run, unshrunk: unshrunkRun(replay) }))) return replay;
   return { ...replay, finding: await followValue(reproduction, run, record) };
 }
 

@@ -135,7 +135,7 @@ export class Clauses {
     return `${this.#site(loss.at)}${isPrompted ? `, after a message from ${last.from}, which lacked it` : ''}`;
   }
 
-  /** The last message before this moment from the newest leader, or else from the only recent sender. */
+  /** The last message before this moment from the only recent sender, or else from the newest leader. */
   #promptOf(node: string, at: number): Transfer | undefined {
     const { transfers, nodes, differences } = this.#trail;
     const since = differences.momentAt(differences.msAt(at) - RECENT_MS);
@@ -169,8 +169,9 @@ export class Clauses {
     );
     if (attempt === undefined) {
       const [invoked, { sent }] = [trail.differences.invokedAt(suspect.op), exposure.response];
-      const obstacle = this.#obstacle(node, trail.holders(sent), invoked, sent);
-      const later = trail.holders(at).filter((each) => !trail.holders(sent).includes(each));
+      const firstHolders = trail.holders(sent);
+      const obstacle = this.#obstacle(node, firstHolders, invoked, sent);
+      const later = trail.holders(at).filter((each) => !firstHolders.includes(each));
       const spread = later.length === 0 ? '' : `${nodesText(later, trail.nodes)} received it later, but `;
       return `${spread}no node had sent it to ${node}${obstacle && ` (the write came ${obstacle})`}`;
     }

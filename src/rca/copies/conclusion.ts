@@ -52,7 +52,7 @@ export function mayNeedCopies(diagnosis: Diagnosis | undefined): boolean {
   return diagnosis === undefined || STAGES_OF_COPIES.includes(diagnosis.stage);
 }
 
-/** Whether the finding makes this diagnosis of the decoded calls obsolete, if it is decisive. */
+/** Whether a decisive finding replaces this diagnosis of the decoded calls. */
 export function supersedes(finding: Finding, diagnosis: Diagnosis | undefined): boolean {
   return mayNeedCopies(diagnosis) || KINDS_OF_FAILOVER.includes(finding.kind);
 }
@@ -62,11 +62,11 @@ export function isDecisive(
   finding: Finding | undefined,
   diagnosis: Diagnosis | undefined,
 ): finding is KnownFinding {
-  if (finding === undefined || finding.kind === 'unknown' || !supersedes(finding, diagnosis)) return false;
+  if (finding === undefined || finding.kind === 'unknown') return false;
   const { kind, trail, leaders } = finding;
   if (diagnosis === undefined || diagnosis.stage === 'unknown' || KINDS_OF_FAILOVER.includes(kind))
     return true;
-  if (kind === 'stale') return false;
+  if (kind === 'stale' || !mayNeedCopies(diagnosis)) return false;
   const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
   // The calls show only that a replica has not returned the write, and not that it had stored the write.
   if (kind === 'applied-late' || kind === 'not-applied')

@@ -8,7 +8,7 @@
  */
 import type { Plan } from '../../core/plan.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
-import { nodeSpansOf } from '../../views/node-spans.ts';
+import { type NodeSpan, nodeSpansOf } from '../../views/node-spans.ts';
 import type { ConclusionInput } from '../conclusion/facts.ts';
 import { Differences, type RecordedActions } from './differences.ts';
 import { type Evidence, evidenceOf, lastMomentOf } from './evidence.ts';
@@ -45,14 +45,13 @@ export async function followValue(
     const evidence = await experiments.follow(suspect);
     if (evidence === undefined) continue;
     const path = await experiments.pathOf(evidence);
-    const spans = nodeSpansOf({ ...run, leaderships: experiments.leaderships, endMs: Infinity });
-    return findingOf(
-      evidence,
-      path,
-      spans.filter(({ kind }) => kind === 'leader'),
-    );
+    return findingOf(evidence, path, leaderTermsOf({ ...run, leaderships: experiments.leaderships }));
   }
   return undefined;
+}
+
+export function leaderTermsOf(run: FollowedRun): NodeSpan[] {
+  return nodeSpansOf({ ...run, endMs: Infinity }).filter(({ kind }) => kind === 'leader');
 }
 
 class Experiments {
