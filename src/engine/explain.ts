@@ -168,7 +168,7 @@ class Investigation {
       this.#context.observer.note(
         'skipping the optional experiments that show what the failure depends on, because their ' +
           `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; ` +
-          `to run them, use --budget ${budgetS}s`,
+          `they need at least --budget ${budgetS}s`,
       );
       return { ...first, shrinking, wantedBudgetMs: budgetS * 1000 };
     }

@@ -208,12 +208,30 @@ describe('a read that misses a write', () => {
     expect(text).toContain('db-2 received it later, but no node had sent it to db-3');
   });
 
+  it('tells a write that is never replicated from one that a fault holds up', async () => {
+    const never = await explained('skips-last', [op(2, 0, 'write', 4711), op(2.5, 2, 'read')]);
+    expect(never.text).toMatch(/^A write was not replicated to db-3.*later still lacked the write/s);
+    expect(never.diagnosis.stage).toBe('replicated');
+    const held = await explained('forwarded-reads,reads-of-last', staleRead(1));
+    expect(held.text).not.toMatch(/not replicated|still lacked/);
+  });
+
+  it('emphasizes the steps that stored the write, and both responses', async () => {
+    const { steps } = await explained('skips-last', [op(2, 0, 'write', 4711), op(2.5, 2, 'read')]);
+    const emphasized = steps.steps.filter(({ emphasis }) => emphasis !== undefined);
+    expect(emphasized.filter(({ kind }) => kind === 'file').map(({ lanes }) => lanes[0])).toEqual(
+      expect.arrayContaining(['db-1', 'db-2']),
+    );
+    expect(emphasized.filter(({ kind }) => kind === 'result')).toHaveLength(2);
+  });
+
   it.each([true, false])('names a concurrent write only if the run is minimal: %s', async (isMinimal) => {
     const ops = [op(2, 1, 'add', 4711), op(2, 2, 'add', 1234), op(2.5, 2, 'read')];
     const { text } = await explained('no-apply', ops, { workload: 'set', isMinimal });
     expect(/The failure needs "add \d+" on key 0, which ran on db-\d at the same time/.test(text)).toBe(
       isMinimal,
     );
+    expect(text.startsWith('Of two concurrent writes')).toBe(isMinimal);
   });
 
   it('came before a restarted node had recovered its file', async () => {
@@ -228,7 +246,7 @@ describe('a read that misses a write', () => {
 
   it.each([
     ['late-apply', 'db-3 served a read before it had applied', 'later returned the write'],
-    ['no-apply', 'db-3 served a read without a write that it had received', 'later still lacked the write'],
+    ['no-apply', 'The cause is not known: db-3 had received a write', 'later still lacked the write'],
   ])('is repeated, to tell a late write from a discarded one: %s', async (flaw, headline, later) => {
     const { text } = await explained(flaw, [op(2, 0, 'write', 4711), op(2.1, 2, 'read')]);
     expect(text).toContain(headline);

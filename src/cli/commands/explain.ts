@@ -5,7 +5,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import { withdrawalOf } from '../../engine/explain/original-cause.ts';
-import { causeOfStored } from '../../engine/explain/original-run.ts';
+import { causeOfStored, precedesFaults } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
 import { searchSimulator, simulatorSupport } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
@@ -49,6 +49,8 @@ const NEXT_SEARCH_BUDGET = { factor: 2, seeds: 5 };
 const RECORDING_NOTICE =
   'The run has no recorded calls, such as SQL statements. Reruns now record them to find the cause.';
 const EARLIER_NOTICE = 'There was no time for a new conclusion. An earlier `explain` stored this one:';
+const FAULTLESS_NOTICE =
+  'This simulated failure needs a fault, but the real one came before any fault, so its trigger was another.';
 const NO_SEARCH: SimulatorSearch = {
   failures: [],
   seeds: 0,
@@ -183,7 +185,12 @@ async function explainReal(
       if (thrown instanceof BadInputError && thrown.code === 'does-not-fail') removeSearchProgress(dir);
       throw thrown;
     });
-    const { conclusion: simulatedConclusion, copies: simulatedCopies } = explained.cause;
+    const { conclusion, copies: simulatedCopies } = explained.cause;
+    const { shrinking } = explained;
+    const needsFault = shrinking?.isMinimal && sizeOf(shrinking.smallest, shrinking.pairs).faults > 0;
+    const difference = needsFault && precedesFaults(stored, failure) ? [FAULTLESS_NOTICE] : [];
+    const simulatedConclusion = [...conclusion, ...difference];
+    terminal.print(paragraph(difference));
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(closest.run));
     const added =
       closest.match === 'same'

@@ -13,6 +13,7 @@ import type { Finding } from '../../rca/copies/finding.ts';
 import type { Explanation } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { diagramOfSteps } from '../../rca/steps/diagram.ts';
+import type { Evidence } from '../../rca/steps/key-steps.ts';
 import { stepsOf } from '../../rca/steps/steps.ts';
 import { assemble } from '../../run/assemble.ts';
 import { maskOf } from '../../run/mask.ts';
@@ -72,17 +73,16 @@ export function unshrunkRun({
 type RunWithWitness = Omit<RecordedRun, 'nodes'> &
   Pick<ObservedReplay, 'anomaly' | 'witness' | 'results' | 'original'>;
 
+/** Without `given`, the steps emphasize the evidence of the decoded calls. */
 export function stepsOfReplay(
   replay: RunWithWitness,
   nodes: readonly string[],
   decisive: readonly SentMessage[] = [],
-  marksEvidence = true,
+  given?: Evidence,
 ): RunSteps {
   const { anomaly } = replay;
   const evidence =
-    anomaly && marksEvidence
-      ? evidenceOf({ ...replay, nodes, anomaly, unshrunk: unshrunkRun(replay) })
-      : undefined;
+    given ?? (anomaly && evidenceOf({ ...replay, nodes, anomaly, unshrunk: unshrunkRun(replay) }));
   const cited = anomaly === undefined ? [] : citedOperations(anomaly);
   const witness = [...new Set([...cited, ...replay.witness])];
   const untilNs = endNsOf(replay);
@@ -108,12 +108,12 @@ export async function timelinesOf(
   explanation: Explanation,
   catalog: Catalog,
   signal?: AbortSignal,
-  marksEvidence = true,
+  evidence?: Evidence,
 ): Promise<Pick<Cause, 'story' | 'twin' | 'steps'>> {
   const nodes = nodesOfScenario(smallest.scenario);
   const change = explanation.nearestPassing?.change;
   const changedMessages = change !== undefined && 'message' in change ? [change.message] : [];
-  const steps = stepsOfReplay(replay, nodes, [...explanation.decisive, ...changedMessages], marksEvidence);
+  const steps = stepsOfReplay(replay, nodes, [...explanation.decisive, ...changedMessages], evidence);
   const story = diagramOfSteps(steps.steps, nodes, replay.faults);
   if (explanation.nearestPassing === null) return { story, twin: null, steps };
   const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {

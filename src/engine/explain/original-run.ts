@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
+import { scopeOf } from '../../rca/conclusion/scope.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { FILES } from '../../store/run-directory.ts';
@@ -26,6 +27,12 @@ export function causeOfStored(
   confirmed?: readonly FaultRecord[],
 ): Explained['cause'] {
   return causeOfAnomaly(stored, anomaliesLike(failure, stored.result!.results)[0]!, others, confirmed);
+}
+
+/** Whether the failure was complete before the run's first fault. */
+export function precedesFaults({ history, result }: StoredRun, failure: Failure): boolean {
+  const { untilMs } = scopeOf({ history, anomaly: anomaliesLike(failure, result!.results)[0]! });
+  return result!.faults.every(({ atMs }) => atMs > untilMs);
 }
 
 /**

@@ -4,7 +4,8 @@ import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
-import { conclusionOfCopies, isDecisive, supersedes } from '../../rca/copies/conclusion.ts';
+import { conclusionOfCopies, isDecisive, neededRival, supersedes } from '../../rca/copies/conclusion.ts';
+import { keyActionsOf } from '../../rca/copies/key-actions.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
@@ -50,7 +51,8 @@ export async function causeOfReplay(
   const diagnosis = run && diagnose(run);
   const { finding } = replay;
   const decisive = isDecisive(finding, diagnosis) ? finding : undefined;
-  const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal, decisive === undefined);
+  const keyActions = decisive && keyActionsOf(decisive, neededRival(facts, decisive));
+  const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal, keyActions);
   const evidence = {
     ...(timelines.steps && { steps: timelines.steps }),
     leaderships: replay.leaderships,

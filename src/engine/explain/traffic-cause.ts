@@ -80,7 +80,7 @@ export function unmaskedCalls(run: CheckedRun, traffic: RecordedTraffic): Witnes
     const input = { ...run, ...recorded, anomaly, witness: anomaly.ops };
     const isCovered = endNs(anomaly) <= wire.cutOffNs;
     const found = isCovered ? diagnose(input) : undefined;
-    const steps = stepsOfReplay(input, run.nodes, [], isCovered);
+    const steps = stepsOfReplay(input, run.nodes, [], isCovered ? undefined : { cited: [], related: [] });
     return {
       anomaly: anomaly.message,
       steps: { ...steps, limits: limitSentences(wire) },

@@ -25,7 +25,7 @@ export function conclusionOf(given: ConclusionInput): readonly string[] {
   if (diagnosis !== undefined) return [...diagnosisSentences(diagnosis), outcome];
   // A violated assertion is a cause. Faults and operations are only a trigger.
   const isTrigger =
-    hasRecordedCalls(input) &&
+    (hasRecordedCalls(input) || input.isShrunk === true) &&
     !story.facts.some(({ kind }) => kind === 'violation') &&
     anomalyOrigin(input.anomaly) !== 'node';
   const leading = leadingSentences(story, input);

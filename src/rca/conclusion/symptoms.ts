@@ -4,7 +4,7 @@ import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { firstViolation } from '../../core/verdict/first-violation.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { type ConclusionInput, fieldsOf, type ViolationFact } from './facts.ts';
-import type { Scope } from './scope.ts';
+import { type Scope, scopeOf } from './scope.ts';
 
 export function isOutage(anomaly: Anomaly): boolean {
   return anomalyTraits(anomaly).symptom === 'outage';
@@ -14,6 +14,15 @@ export function isOutage(anomaly: Anomaly): boolean {
 export function outageError(anomaly: Anomaly): string | undefined {
   const { error } = fieldsOf(anomaly.detail);
   return isOutage(anomaly) && typeof error === 'string' ? error : undefined;
+}
+
+/** The error of the one failed write that took effect. It shows whether the system or the client gave up. */
+export function rejectionError({ anomaly, history }: ConclusionInput): string | undefined {
+  const failed = scopeOf({ anomaly, history }).ops.filter(
+    (op) => history.outcomeOf(op) === 'fail' && history.accessAt(op) === 'write',
+  );
+  const isRejected = anomalyTraits(anomaly).symptom === 'extra' && failed.length === 1;
+  return isRejected ? history.errorAt(history.pairOf(failed[0]!)) : undefined;
 }
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */

@@ -24,6 +24,7 @@ const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   'former-leader-write': { stage: 'replicated', defect: 'out-of-order' },
   'former-leader-read': { stage: 'observed', defect: 'missing' },
   stale: { stage: 'observed', defect: 'missing' },
+  unreplicated: { stage: 'replicated', defect: 'missing' },
   overwritten: { stage: 'retained', defect: 'out-of-order' },
   'not-recovered': { stage: 'restored', defect: 'missing' },
   'applied-late': { stage: 'observed', defect: 'missing' },
@@ -46,6 +47,7 @@ const KINDS_OF_FAILOVER: readonly Finding['kind'][] = [
   'former-leader-read',
 ];
 const FAULTS_LISTED_MAX = 3;
+const RIVAL_HEADLINE = 'Of two concurrent writes, one was received but did not take effect.';
 
 /** False if the experiments could change the conclusion only by showing a failover. */
 export function mayNeedCopies(diagnosis: Diagnosis | undefined): boolean {
@@ -66,7 +68,7 @@ export function isDecisive(
   const { kind, trail, leaders } = finding;
   if (diagnosis === undefined || diagnosis.stage === 'unknown' || KINDS_OF_FAILOVER.includes(kind))
     return true;
-  if (kind === 'stale' || !mayNeedCopies(diagnosis)) return false;
+  if (kind === 'stale' || kind === 'unreplicated' || !mayNeedCopies(diagnosis)) return false;
   const storing = trail.nodes.filter((node) => trail.filesOf(node).length > 0);
   // The calls show only that a replica has not returned the write, and not that it had stored the write.
   if (kind === 'applied-late' || kind === 'not-applied')
@@ -89,14 +91,17 @@ export function conclusionOfCopies(
   // The finding already says whether the read has reached another node.
   const response = story.response && { ...story.response, isLocal: false };
   const violation = story.facts.find(({ kind }) => kind === 'violation');
+  const rival = neededRival(input, finding);
+  const [headline, ...account] = findingSentences(finding, input.faults, siteOf);
   const context = [
     ...neededFaults(input),
-    ...neededRival(input, finding),
+    ...(rival === undefined ? [] : [rivalClause(input.history, rival)]),
     ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
   ];
   return {
     conclusion: [
-      ...findingSentences(finding, input.faults, siteOf),
+      rival === undefined ? headline! : RIVAL_HEADLINE,
+      ...account,
       ...context.map((clause) => sentence(clause, input.nodes)),
       outcomeSentence({ ...story, response }, input, undefined),
     ],
@@ -115,14 +120,17 @@ function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
 }
 
 /** Many writes overlap by chance, but in a minimal run, shrinking has shown that this one matters. */
-function neededRival({ history, isMinimal }: ConclusionInput, { kind, suspect }: KnownFinding): string[] {
-  const rival = isMinimal && kind === 'not-applied' ? overlappingWrite(history, suspect) : undefined;
-  if (rival === undefined) return [];
+export function neededRival(
+  { history, isMinimal }: Pick<ConclusionInput, 'history' | 'isMinimal'>,
+  { kind, suspect }: KnownFinding,
+): number | undefined {
+  return isMinimal && kind === 'not-applied' ? overlappingWrite(history, suspect) : undefined;
+}
+
+function rivalClause(history: ConclusionInput['history'], rival: number): string {
   const node = recipientOf(history, rival);
   const place = node === undefined ? '' : ` on ${node}`;
-  return [
-    `the failure needs ${operationText(history, rival)}, which ran${place} at the same time as the write`,
-  ];
+  return `the failure needs ${operationText(history, rival)}, which ran${place} at the same time as the write`;
 }
 
 function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {

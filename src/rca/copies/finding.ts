@@ -26,6 +26,8 @@ export type Mechanism =
   | { readonly kind: 'forgotten'; readonly node: string }
   /** The read used only nodes that lacked the write. */
   | { readonly kind: 'stale' }
+  /** Those nodes had never received the write, and a later read without faults lacked it too. */
+  | { readonly kind: 'unreplicated' }
   /** The read's node had the write, and then this message brought the older value on its way. */
   | { readonly kind: 'overwritten'; readonly node: string; readonly origin: Transfer }
   /** The read's node had the write in a file, and had restarted since. */
@@ -107,7 +109,9 @@ function badRead(facts: Facts): Mechanism | undefined {
   const node = path.sources.find((each) => isHeld(trail.holding(each, at)));
   if (node === undefined) {
     const crashed = path.sources.find((each) => [trail.holding(each, at)].filter(isLoss).some(isByCrash));
-    return crashed === undefined ? { kind: 'stale' } : { kind: 'forgotten', node: crashed };
+    if (crashed !== undefined) return { kind: 'forgotten', node: crashed };
+    const isUnreached = path.sources.every((each) => trail.holding(each, at).state === 'never');
+    return { kind: isUnreached && path.later?.isHealed && !path.later.hasWrite ? 'unreplicated' : 'stale' };
   }
   const origin = returnOfOldValue(facts, node);
   if (origin !== undefined) return { kind: 'overwritten', node, origin };

@@ -6,6 +6,7 @@
  * nodes received it, synced it and lost it. If the reader's node has heard from others during the read, a
  * further replay renames the value that the read returned, and thus shows whose copy that was.
  */
+import { lastHealMs } from '../../core/faults/fault-record.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import { type NodeSpan, nodeSpansOf } from '../../views/node-spans.ts';
@@ -85,17 +86,20 @@ class Experiments {
 
   /** The same replay repeats the read later. A poll may only then notice who led during the read. */
   async pathOf({ suspect, trail, at }: Evidence): Promise<ReadPath | undefined> {
-    const { history } = this.#run;
+    const { history, faults } = this.#run;
     const { observer } = suspect;
     const path = observer === undefined ? undefined : observedPath(trail, observer);
     if (path === undefined || suspect.symptom === 'extra') return path;
     const holders = trail.holders(Math.min(at, path.response.sent));
+    const isRead = history.accessAt(observer!) === 'read';
+    const readMs = trail.differences.msAt(path.response.sent);
+    const isHealed = lastHealMs(faults) <= readMs;
+    const isUnreached = path.isLocal && !holders.includes(path.response.from);
     // Without a copy to choose from, the path of the read does not matter.
-    if (holders.length === 0 || (path.isLocal && !holders.includes(path.response.from))) return path;
-    const returned = returnedWrite(history, suspect);
+    if (holders.length === 0 || (isUnreached && !(isRead && isHealed))) return path;
+    const returned = isUnreached ? undefined : returnedWrite(history, suspect);
     const { plan, scenario } = this.#reproduction;
     const ofRequest = path.isLocal ? [{ plan, isResized: false }] : this.#renaming.ofKey(observer!);
-    const isRead = history.accessAt(observer!) === 'read';
     const extended = (each: Plan): Plan =>
       isRead ? withLaterRead(each, history, observer!, scenario.concurrency) : each;
     const plans = returned ? this.#renaming.ofValue(returned, false) : ofRequest;
@@ -103,7 +107,7 @@ class Experiments {
       if (other.differences.end <= path.response.sent) continue;
       this.leaderships = replay.leaderships;
       const found = returned ? pathOfResult(path, returned.op, other) : pathOfRequest(path, other);
-      return { ...found, later: isRead ? laterReadIn(replay.history, suspect) : undefined };
+      return { ...found, later: isRead ? laterReadIn(replay.history, suspect, isHealed) : undefined };
     }
     return path;
   }

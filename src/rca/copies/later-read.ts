@@ -8,6 +8,8 @@ export interface LaterRead {
   /** The time since the bad read. */
   readonly afterMs: number;
   readonly hasWrite: boolean;
+  /** No fault was active between the two reads, so no fault has kept the write from the node. */
+  readonly isHealed: boolean;
 }
 
 /** Enough for a replica to catch up, and for a poll to notice a new leader. */
@@ -24,7 +26,11 @@ export function withLaterRead(plan: Plan, history: History, read: number, concur
 }
 
 /** Undefined unless the same node has answered, with the write or with as little as before. */
-export function laterReadIn(history: History, { observer, value }: Suspect): LaterRead | undefined {
+export function laterReadIn(
+  history: History,
+  { observer, value }: Suspect,
+  isHealed: boolean,
+): LaterRead | undefined {
   const read = observer!;
   let last = history.length - 1;
   while (last > read && !(history.isClient(last) && history.typeAt(last) === 'invoke')) last--;
@@ -34,5 +40,5 @@ export function laterReadIn(history: History, { observer, value }: Suspect): Lat
   const [before, after] = [read, last].map((op) => leavesOf(history.valueAt(history.pairOf(op))));
   const hasWrite = after!.includes(value) && !before!.includes(value);
   const afterMs = (history.timeNsAt(last) - history.timeNsAt(read)) / 1e6;
-  return hasWrite || after!.join() === before!.join() ? { afterMs, hasWrite } : undefined;
+  return hasWrite || after!.join() === before!.join() ? { afterMs, hasWrite, isHealed } : undefined;
 }

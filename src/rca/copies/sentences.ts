@@ -8,7 +8,8 @@ import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 
 /** The clauses of a longer sentence become sentences of their own. */
 const SENTENCE_CHARS_MAX = 200;
-const NOT_APPLIED = 'the copies do not show why the node did not use the write';
+const NOT_APPLIED =
+  'the node may have discarded the write, or may have lacked another message or record, such as a commit';
 
 export function findingSentences(
   finding: KnownFinding,
@@ -36,6 +37,8 @@ function headlineOf(finding: KnownFinding): string {
       return `The former leader ${finding.node} served a read`;
     case 'stale':
       return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
+    case 'unreplicated':
+      return `A write was not replicated to ${listed(finding.path!.sources!)}`;
     case 'overwritten':
       return `An older value reached ${finding.node} after a newer write`;
     case 'not-recovered':
@@ -43,7 +46,7 @@ function headlineOf(finding: KnownFinding): string {
     case 'applied-late':
       return `${finding.node} served a read before it had applied a write that it had received`;
     case 'not-applied':
-      return `${finding.node} served a read without a write that it had received`;
+      return `The cause is not known: ${finding.node} had received a write, but served a read without it`;
     case 'rejected':
       return 'A write took effect although it was reported as failed';
     case 'repeated':
@@ -55,7 +58,7 @@ function headlineOf(finding: KnownFinding): string {
 function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
   const { trail, at, path } = finding;
   // A loss on a node that the read did not use explains only why no node has the write.
-  const lost = (finding.kind === 'stale' ? path!.sources! : trail.nodes)
+  const lost = (finding.kind === 'stale' || finding.kind === 'unreplicated' ? path!.sources! : trail.nodes)
     .map((node) => [node, trail.holding(node, at)] as const)
     .filter((entry): entry is [string, Loss] => isLoss(entry[1]));
   const losses = say.losses(lost);
@@ -87,6 +90,8 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     case 'forgotten':
     case 'stale':
       return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
+    case 'unreplicated':
+      return [spread, path!.sources!.flatMap((node) => say.state(node)), [...missed, ...say.laterRead()]];
     case 'overwritten': {
       const old = say.sending(finding.origin, 'the older value', path!.returned!.trail);
       const order = `${old}, and it reached ${finding.node} after the write`;

@@ -16,6 +16,8 @@ export interface Evidence {
   readonly main?: StepReference | undefined;
   /** The most telling come first. */
   readonly related: readonly StepReference[];
+  /** An experiment has found the steps that touch the data, so a node's later work says nothing about it. */
+  readonly isComplete?: boolean;
 }
 
 /** A shrunk run seldom has more steps that touch its data, and nearly all of them are necessary. */

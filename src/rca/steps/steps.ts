@@ -117,7 +117,14 @@ export function stepsOf(input: StepsInput): RunSteps {
   );
   const isEssential = (step: Draft) =>
     isPartOfOperation(step) || isLandmark(step) || step.isDecisive === true || step.emphasis !== undefined;
-  const marked = withKeyStepsMarked(withWitnessMarked(drafts, history, witness), actions, evidence);
+  // A node's background work keeps the operation that has last woken its thread.
+  const isUnrelated = (step: Draft) =>
+    evidence.isComplete === true &&
+    step.operation !== undefined &&
+    history.outcomeOf(step.operation) === 'ok' &&
+    !isPartOfOperation(step);
+  const own = drafts.map((step): Draft => (isUnrelated(step) ? { ...step, operation: undefined } : step));
+  const marked = withKeyStepsMarked(withWitnessMarked(own, history, witness), actions, evidence);
   const folded = withRepeatsFolded(
     withBurstsFolded(withHitCallsMarked(marked, notable), native),
     isEssential,

@@ -10,7 +10,7 @@ const { unsynced, ignoredFile } = SAMPLE_COPIES;
 it('says what became of the value on each node', () => {
   expect(copiesLines(unsynced)).toEqual([
     'Where each node held "write 17" on key 0, until 1.900 s:',
-    '  n1  never received it, missed a message from n3 at 0.502 s, "read" returned 3 at 1.900 s (the bad read); leader from 1.200 s',
+    '  n1  had not received it, missed a message from n3 at 0.502 s, "read" returned 3 at 1.900 s (the bad read); leader from 1.200 s',
     '  n2  received at 0.503 s, wrote wal at 0.504 s, not synced, lost in a power failure at 0.547 s; down from 0.547 s to 1.000 s',
     expect.stringMatching(
       /^ {2}n3 .* not synced, acknowledged at 0.505 s, .*; leader from 0.200 s to 0.547 s; down/,
@@ -43,7 +43,7 @@ it('keeps the bad read among any number of other events', () => {
 it('escapes control characters, and wraps under the second column', () => {
   const lines = copiesLines(JSON.parse(JSON.stringify(unsynced).replaceAll('n1', 'n\\u001b\\n')));
   expect(lines.join('')).not.toMatch(/\p{Cc}/u);
-  expect(lines[1]).toMatch(/^ {2}n\\u001b\\n {2}never/);
+  expect(lines[1]).toMatch(/^ {2}n\\u001b\\n {2}had not/);
   expect(wrapLine(lines[2], 80)).toEqual([
     expect.stringMatching(/^ {2}n2 {9}received/),
     expect.stringMatching(/^ {13}\S/),

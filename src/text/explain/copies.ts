@@ -46,7 +46,7 @@ function laneText({ node, held, leader, down }: CopyLane, copies: Copies): strin
   const periodsText = (periods: readonly CopyPeriod[]): string =>
     abridged(periods.map(periodPhrase), PERIODS_MAX);
   return [
-    [!hasSeenValue && 'never received it', abridged(phrases, PHRASES_MAX)].filter(Boolean).join(', '),
+    [!hasSeenValue && 'had not received it', abridged(phrases, PHRASES_MAX)].filter(Boolean).join(', '),
     leader.length > 0 && `leader ${periodsText(leader)}`,
     down.length > 0 && `down ${periodsText(down)}`,
   ]

@@ -4,7 +4,7 @@ import { nestedErrorSuffix } from '../../../core/crash.ts';
 import { type ConclusionInput, fieldsOf, type LastResponse, type Story } from '../facts.ts';
 import type { Diagnosis } from '../mechanisms/diagnosis.ts';
 import { endMsOf } from '../scope.ts';
-import { outageError } from '../symptoms.ts';
+import { outageError, rejectionError } from '../symptoms.ts';
 import { messageText } from './clauses.ts';
 import { clipped, moment, operationText, sentence, valueText } from './phrases.ts';
 
@@ -26,6 +26,9 @@ export function outcomeSentence(
   const error = outageError(anomaly);
   if (error !== undefined && !anomaly.message.includes(error))
     return sentence(`${message}; the most common error was "${clipped(error, ERROR_CHARS_MAX)}"`, nodes);
+  const rejection = rejectionError(input);
+  if (rejection !== undefined && !anomaly.message.includes(rejection))
+    return sentence(`${message}; its error was "${clipped(rejection, ERROR_CHARS_MAX)}"`, nodes);
   // A program's default for an empty file may equal an old value without being one.
   if (response === undefined || diagnosis?.name === 'truncated-file') return sentence(message, nodes);
   const isLocal = response.isLocal && diagnosis === undefined;
