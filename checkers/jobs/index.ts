@@ -163,7 +163,7 @@ function check(
   checkRepeats(history, requests, findings);
   checkDrains(history, requests, findings);
   checkLeases({ requests, read, findings });
-  const acts = checkRunners(logs, findings);
+  const { acts, unordered } = checkRunners(logs, faults, findings);
   const { acknowledged, early } = outcomes;
   const leases = read.ledger.leases.length;
   const scope = `${counted(acknowledged, 'job')} acknowledged, ${counted(leases, 'lease')}`;
@@ -175,6 +175,12 @@ function check(
   }
   if (early > 0) {
     const unknownReason = `the last ledger was read too early to determine the outcome of ${counted(early, 'job')}`;
+    return withExamined({ ...unknownResult(NAME, unknownReason), stats }, examined);
+  }
+  if (unordered > 0) {
+    const unknownReason =
+      `${counted(unordered, 'action')} of an old lease arrived just after a takeover, ` +
+      'and a clock fault on the worker hides which came first';
     return withExamined({ ...unknownResult(NAME, unknownReason), stats }, examined);
   }
   const summary = `${scope}: each job ended correctly, on one worker at a time`;

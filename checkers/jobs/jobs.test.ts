@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckContext, CheckResult, LogLine } from '../../src/index.ts';
+import type { CheckContext, CheckResult, FaultRecord, LogLine } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
 import { jobs } from './index.ts';
@@ -165,6 +165,46 @@ describe('jobs', () => {
       line('n1', 1002, SKEW_MS + writtenMs, 5),
     ];
     expect(typesOf({ context: { logs } })).toEqual(types);
+  });
+
+  describe('on real nodes, where n2 takes a job over from n1 at 5 s', () => {
+    const act = (node: string, token: number, arrivalMs: number, t: number = arrivalMs): LogLine => {
+      return { node, timeNs: arrivalMs * 1e6, text: JSON.stringify({ t, name: 'acts', job: 'a', token }) };
+    };
+    const start = act('n1', 5, 100);
+    const takeover = act('n2', 6, 5000);
+    const skew = (node: string, atMs: number, untilMs: number): FaultRecord => {
+      return { ...faultOf(atMs, untilMs), nemesis: 'clock', f: 'bump-clock', nodes: [node] };
+    };
+
+    it.each([-3_600_000, -3000, -1001, 0, 3000])('a clock offset of %d ms hides no late act', (offsetMs) => {
+      const logs = [start, takeover, act('n1', 5, 6000, 6000 + offsetMs)];
+      expect(typesOf({ context: { logs, faults: [skew('n1', 1000, 7000)] } })).toEqual(['two-runners']);
+    });
+
+    it.each([
+      ['ended before', 1000, 2000, 2001],
+      ['began after', 7000, 9000, 8000],
+    ])('a jump forward that %s a late act does not hide it', (_, atMs, untilMs, arrivalMs) => {
+      const text = JSON.stringify({ t: arrivalMs + 60_000, name: 'registered' });
+      const ahead = { node: 'n1', timeNs: arrivalMs * 1e6, text };
+      const logs = [start, takeover, act('n1', 5, 6000), ahead].sort((a, b) => a.timeNs - b.timeNs);
+      expect(typesOf({ context: { logs, faults: [skew('n1', atMs, untilMs)] } })).toEqual(['two-runners']);
+    });
+
+    it.each([
+      ['on another node', skew('n2', 1000, 7000), true],
+      ['long before', skew('n1', 1000, 2000), true],
+      ['on that node', skew('n1', 1000, 7000), 'unknown'],
+    ])('an act that a stall has delayed is no anomaly with a clock fault %s', (_, fault, valid) => {
+      const logs = [start, takeover, act('n1', 5, 5002, 4000)];
+      expect(check({ context: { logs, faults: [fault] } })).toMatchObject({ valid, anomalies: [] });
+    });
+
+    it('finds a delayed act that was written between two acts of the new lease', () => {
+      const logs = [start, takeover, act('n2', 6, 6000), act('n1', 5, 6002, 5500)];
+      expect(typesOf({ context: { logs } })).toEqual(['two-runners']);
+    });
   });
 
   it('is unknown for malformed jobs, or without a ledger', () => {

@@ -3,11 +3,11 @@
  * action. Once a newer lease of a job has acted, no older one may, however long its worker was paused or
  * partitioned.
  */
-import { type Anomaly, type LogLine, parseLogEvent } from '../../src/index.ts';
+import { type Anomaly, type FaultRecord, type LogLine, parseLogEvent } from '../../src/index.ts';
 import type { Findings } from '../lib/findings.ts';
 import { msOf } from '../lib/wording.ts';
 import { areNumbers, areTexts } from './ledger.ts';
-import { writeTimeNs } from './write-times.ts';
+import { WriteTimes } from './write-times.ts';
 
 interface Act {
   readonly job: string;
@@ -34,17 +34,32 @@ export function dated(anomaly: Anomaly, logs: readonly LogLine[]): Anomaly {
   return line === undefined ? anomaly : { ...anomaly, detail: { ...detail, atMs: msOf(line.timeNs) } };
 }
 
-/** Returns the number of acts. */
-export function checkRunners(logs: readonly LogLine[], findings: Findings): number {
-  const newest = new Map<string, Act & { readonly line: LogLine }>();
-  let count = 0;
+/** Returns the number of acts, and of those that may or may not have followed a takeover. */
+export function checkRunners(
+  logs: readonly LogLine[],
+  faults: readonly FaultRecord[],
+  findings: Findings,
+): { readonly acts: number; readonly unordered: number } {
+  const inOrder = new Map<string, (Act & { readonly line: LogLine })[]>();
+  const counts = { acts: 0, unordered: 0 };
+  let writeTimes: WriteTimes | undefined;
   for (const line of logs) {
     const act = actOf(line.text);
     if (act === undefined) continue;
-    count++;
-    const other = newest.get(act.job);
-    if (other === undefined || other.token <= act.token) newest.set(act.job, { ...act, line });
-    else if (other.line.node === line.node || writeTimeNs(line, logs) >= other.line.timeNs) {
+    counts.acts++;
+    const earlier = inOrder.get(act.job) ?? [];
+    if ((earlier.at(-1)?.token ?? -Infinity) <= act.token) {
+      earlier.push({ ...act, line });
+      inOrder.set(act.job, earlier);
+      continue;
+    }
+    writeTimes ??= new WriteTimes(logs, faults);
+    const written = writeTimes.of(line);
+    const other = earlier.findLast(
+      ({ token, line: { node, timeNs } }) =>
+        token > act.token && (node === line.node || timeNs <= written.timeNs),
+    );
+    if (other !== undefined) {
       findings.add('two-runners', () => ({
         message: `job ${act.job} continued on ${line.node} after ${other.line.node} had taken it over`,
         steps: [describeAct(other.line, other), describeAct(line, act)],
@@ -52,9 +67,9 @@ export function checkRunners(logs: readonly LogLine[], findings: Findings): numb
         atNs: line.timeNs,
         detail: { job: act.job },
       }));
-    }
+    } else if (written.isSkewed) counts.unordered++;
   }
-  return count;
+  return counts;
 }
 
 function describeAct({ node, timeNs }: LogLine, { token }: Act): string {

@@ -23,7 +23,8 @@ it.each([
 ])('%j is the same event in the simulator and on a real node', (event, role) => {
   const { name, ...fields } = event;
   for (const text of [simulated(event), real(event)]) {
-    expect(parseLogEvent(text)).toEqual({ name, fields });
+    const wallMs = text === real(event) ? 1700000000000 : undefined;
+    expect(parseLogEvent(text)).toEqual({ name, fields, wallMs });
     expect(parseRoleEvent(text)).toEqual(role);
     expect(logEventName(text)).toBe(name);
   }

@@ -7,6 +7,8 @@ import { isRecord } from './record.ts';
 export interface LoggedEvent {
   readonly name: string;
   readonly fields: Readonly<Record<string, unknown>>;
+  /** The wall clock of a real node when it wrote the line. */
+  readonly wallMs?: number;
 }
 
 /** A node has taken a role, or has left its role because it voted or restarted. */
@@ -27,8 +29,9 @@ const ENDS_ROLE: readonly string[] = ['voted', 'recovered', 'journal-recovered']
 /** The free text of another program is an event without fields, named by its first word. */
 export function parseLogEvent(text: string): LoggedEvent | undefined {
   if (text.startsWith(REAL_NODE_PREFIX)) {
-    const { t: _, name, ...fields } = parsedObject(text) ?? {};
-    return typeof name === 'string' ? { name, fields } : undefined;
+    const { t, name, ...fields } = parsedObject(text) ?? {};
+    if (typeof name !== 'string') return undefined;
+    return typeof t === 'number' ? { name, fields, wallMs: t } : { name, fields };
   }
   const [, name, json = '{}'] = NAME_FIRST.exec(text) ?? [];
   return name === undefined ? undefined : { name, fields: parsedObject(json) ?? {} };
