@@ -25,7 +25,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
-import { overdueStall, polledMessages, withDrainProgress } from './shared/stalled-drain.ts';
+import { overdueStall, polledMessages, stalledDrainAnomaly } from './shared/stalled-drain.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 4;
@@ -211,9 +211,7 @@ const logWorkload: Workload = {
   simplifiers: [fewerSteps('send', 'txn')],
   checkers: (options) => [
     log({ pollsCommit: true }),
-    ...standardCheckers(options).map((each) =>
-      each.name === 'availability' ? withDrainProgress(each) : each,
-    ),
+    ...standardCheckers(options, { findStall: stalledDrainAnomaly }),
   ],
 };
 

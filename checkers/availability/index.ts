@@ -48,12 +48,18 @@ export interface AvailabilityOptions {
   readonly createdBy?: string;
   /** @deprecated Use `createdBy`. */
   readonly madeBy?: string;
+  /**
+   * Finds an outage that only the values of the responses show, such as a drain that gets no further. Called
+   * only if every fault was healed and the responses show no outage by themselves.
+   */
+  readonly findStall?: (history: History, boundMs: number) => Anomaly | undefined;
 }
 
 export function availability(options: AvailabilityOptions = {}): Checker {
   const limits = {
     boundMs: options.boundMs ?? DEFAULT_BOUND_MS,
     createdBy: options.createdBy ?? options.madeBy,
+    findStall: options.findStall,
   };
   return {
     name: NAME,
@@ -83,6 +89,7 @@ export default plugin;
 interface Limits {
   readonly boundMs: number;
   readonly createdBy: string | undefined;
+  readonly findStall: AvailabilityOptions['findStall'];
 }
 
 type Finding = Pick<
@@ -104,7 +111,9 @@ function check(history: History, context: CheckContext, limits: Limits): CheckRe
   const stats = { boundMs: limits.boundMs, recoveryMsMax, recovered };
   const examined: Examined = { count: liveness.requests.length, unit: 'client operations' };
   const finding = withRateLimit(analyze(liveness, context, limits), history);
-  const result = withExamined({ checker: NAME, ...finding, stats }, examined);
+  const mayHaveStalled = finding.valid !== false && context.faults.every(({ untilMs }) => untilMs !== null);
+  const stall = mayHaveStalled ? limits.findStall?.(history, limits.boundMs) : undefined;
+  const result = withExamined({ checker: NAME, ...(stall ? invalid([stall]) : finding), stats }, examined);
   return result.excuse === undefined ? result : withSlowStart(result);
 }
 

@@ -6,7 +6,6 @@
  */
 import {
   type Anomaly,
-  type Checker,
   type History,
   isDeliberate,
   isUnsent,
@@ -69,7 +68,11 @@ export function overdueStall(history: History, boundS: number): Stall | undefine
   return isOverdue ? { invocations, fromNs, untilNs } : undefined;
 }
 
-function anomalyOf({ invocations, fromNs, untilNs }: Stall): Anomaly {
+/** The `findStall` of the checker `availability`. */
+export function stalledDrainAnomaly(history: History, boundMs: number): Anomaly | undefined {
+  const stall = overdueStall(history, boundMs / 1000);
+  if (stall === undefined) return undefined;
+  const { invocations, fromNs, untilNs } = stall;
   return {
     type: 'partly-unavailable',
     message:
@@ -78,29 +81,5 @@ function anomalyOf({ invocations, fromNs, untilNs }: Stall): Anomaly {
     ops: invocations.slice(0, WITNESS_OPS_MAX),
     span: { fromNs, untilNs },
     detail: { sinceMs: fromNs / NS_PER_MS, untilMs: untilNs / NS_PER_MS, asked: invocations.length },
-  };
-}
-
-/** Makes the checker `availability` report an overdue stall too. */
-export function withDrainProgress(checker: Checker): Checker {
-  const { configuration } = checker;
-  return {
-    ...checker,
-    ...(configuration && {
-      configuration: {
-        ...configuration,
-        recreate: (changed) => withDrainProgress(configuration.recreate(changed)),
-      },
-    }),
-    check(history, context) {
-      const result = checker.check(history, context);
-      const isHealed = context.faults.every(({ untilMs }) => untilMs !== null);
-      const boundS = Number(result.stats?.boundMs ?? 0) / 1000;
-      const stall = isHealed && result.valid !== false && overdueStall(history, boundS);
-      if (!stall) return result;
-      const { excuse: _excuse, ...unexcused } = result;
-      const anomaly = anomalyOf(stall);
-      return { ...unexcused, valid: false, summary: anomaly.message, anomalies: [anomaly] };
-    },
   };
 }
