@@ -27,7 +27,7 @@ async function search({ sampled, rerun, ok = 1, steps = 40 }) {
       result: resultWith(sampled(seed, hasInvariants), ok),
     }),
     rerun: async (scenario) => resultWith(rerun(scenario), ok),
-    variationsOf: ({ rate }) => [{ rate: 2 * rate }],
+    variationsOf: async ({ rate }) => [{ rate: 2 * rate }],
   };
   const searching = new LeadSearch(simulator, 0);
   const leads = new Map();

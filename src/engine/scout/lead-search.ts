@@ -39,7 +39,7 @@ export interface Simulator {
   ): Promise<{ readonly scenario: Scenario; readonly result: SeedResult } | undefined>;
   /** Runs a scenario for the real deployment, without invariants. Undefined if the simulator cannot. */
   rerun(scenario: Scenario): Promise<SeedResult | undefined>;
-  variationsOf(scenario: Scenario, random: Parameters<typeof variationsOf>[2]): Partial<Scenario>[];
+  variationsOf(scenario: Scenario, random: Parameters<typeof variationsOf>[2]): Promise<Partial<Scenario>[]>;
 }
 
 interface Family {
@@ -98,7 +98,7 @@ export class LeadSearch {
 
   async #improve(family: Family, seed: number): Promise<Lead> {
     const { variants, anomalies } = family;
-    const index = this.#nextVariant(family, seed);
+    const index = await this.#nextVariant(family, seed);
     const { scenario, runCount, failedSeeds } = variants[index]!;
     const result = await this.#simulator.rerun({ ...scenario, seed });
     const anomaly = result && leadingAnomaly(result);
@@ -114,13 +114,13 @@ export class LeadSearch {
   }
 
   /** A variant runs again if it has never passed, or has failed in few runs. Otherwise one is added. */
-  #nextVariant({ variants }: Family, seed: number): number {
+  async #nextVariant({ variants }: Family, seed: number): Promise<number> {
     const best = bestOf(variants);
     const newcomer = variants.findIndex((each) => each.runCount < RUNS_MIN && each.failedSeeds.length > 0);
     if (best.failedSeeds.length === best.runCount) return variants.indexOf(best);
     if (newcomer >= 0) return newcomer;
     const random = new KeyedRandom(seed, 'variant').at(0);
-    const variations = random.shuffle(this.#simulator.variationsOf(best.scenario, random));
+    const variations = random.shuffle(await this.#simulator.variationsOf(best.scenario, random));
     if (variations.length === 0) return variants.indexOf(best);
     const changes = variations.slice(0, 1 + random.int(2));
     return variants.push({ scenario: Object.assign({}, best.scenario, ...changes), ...NO_TRIALS }) - 1;

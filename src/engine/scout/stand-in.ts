@@ -4,7 +4,6 @@ import { BadInputError } from '../../core/errors.ts';
 import type { Random } from '../../core/random.ts';
 import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { distinctSettings } from '../../core/setting.ts';
-import type { Workload } from '../../core/workload.ts';
 import { capabilitiesOf } from '../../run/capabilities.ts';
 import { optionsInUse } from '../../run/resolve/fault-parameters.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
@@ -31,8 +30,6 @@ export class StandIn implements Simulator {
   readonly #target: LoadedTarget;
   readonly #search: Search;
   readonly #context: Context;
-  /** The workloads of the scenarios so far, by name. */
-  readonly #workloads = new Map<string, Workload>();
   #seedCount = 0;
 
   static async create({ input, recipes, firstSeed }: ScoutRequest, context: Context): Promise<StandIn> {
@@ -61,7 +58,6 @@ export class StandIn implements Simulator {
   async sample(seed: number, hasInvariants: boolean): ReturnType<Simulator['sample']> {
     const spec = this.#search.next(seed);
     const scenario = await scenarioOf(spec, this.#context.catalog);
-    this.#workloads.set(scenario.workload, await this.#context.catalog.workload(scenario));
     const outcome = await this.#run(hasInvariants ? scenario : { ...scenario, invariants: false });
     this.#search.learn(spec, outcome);
     return 'error' in outcome ? undefined : { scenario, result: outcome.result };
@@ -72,8 +68,8 @@ export class StandIn implements Simulator {
     return 'error' in outcome ? undefined : outcome.result;
   }
 
-  variationsOf(scenario: Scenario, random: Random): Partial<Scenario>[] {
-    const realRateMax = this.#workloads.get(scenario.workload)?.realRateMax ?? Infinity;
+  async variationsOf(scenario: Scenario, random: Random): Promise<Partial<Scenario>[]> {
+    const { realRateMax = Infinity } = await this.#context.catalog.workload(scenario);
     return variationsOf(scenario, { input: this.#input, target: this.#target, realRateMax }, random);
   }
 
