@@ -92,7 +92,7 @@ it('a signal during the extension of a recorded seed leaves its outage unconfirm
   const stop = new AbortController();
   const context = quietContext(stop.signal, (note) => note.includes('within 20 s') && stop.abort());
   const scenario = await resolveScenario({ ...LOAD, settings: { downS: 25 } }, catalog);
-  const { result } = await runRecorded({ scenario, isRecoveryOpen: true }, { runsDir }, context);
+  const { result } = await runRecorded({ spec: { scenario, isRecoveryOpen: true } }, { runsDir }, context);
   expect(result).toMatchObject({ valid: 'unknown', causes: [{ code: 'unconfirmed' }], anomalies: [] });
   expect(result.reasons[0]).toContain('no successful response');
   expect(result.reproduce).toContain('--recovery 30');

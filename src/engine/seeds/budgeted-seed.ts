@@ -9,8 +9,8 @@ import type { Progress } from '../../run.ts';
 import { testedMs } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { type RecordedSeed, type RecordingRequest, recordedRun } from '../recorded-run.ts';
+import type { RecordedJob } from './recorded-seed.ts';
 import type { SeedSpec } from './seed.ts';
-import type { SeedJob } from './seed-loop.ts';
 import type { SeedTimer } from './seed-timer.ts';
 import { isTimeLimitOpen } from './shorter-run.ts';
 
@@ -54,7 +54,7 @@ function whenAborted(signal: AbortSignal, ended: AbortSignal, act: () => void): 
  * is known, within a limit that a note states.
  */
 export async function budgetedRun(
-  { mayStartLate, ...request }: RecordingRequest & Pick<SeedJob, 'mayStartLate'>,
+  { mayStartLate, ...request }: RecordingRequest & Pick<RecordedJob, 'mayStartLate'>,
   timer: SeedTimer | undefined,
   context: Context,
 ): Promise<BudgetedRun> {

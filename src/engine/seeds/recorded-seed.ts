@@ -26,17 +26,23 @@ import type { SeedTimer } from './seed-timer.ts';
 import { longerRecoveries, longRecoveryS } from './slow-recovery.ts';
 import { excusedByWarmUp, explainingWarmUpMs } from './warm-up-control.ts';
 
-export interface RecordedSeedOptions extends Recording {
-  readonly position: Position | undefined;
-  readonly timer?: SeedTimer | undefined;
+/** A seed, and what its owner decides about it if it is recorded. */
+export interface RecordedJob {
+  readonly spec: SeedSpec;
+  readonly position?: Position;
   /** False ends the seed before its next round. */
-  readonly mayBeginRound?: (() => boolean) | undefined;
-  readonly mayStartLate?: boolean | undefined;
+  readonly mayBeginRound?: () => boolean;
+  /** A real seed that is likely to fail starts even if the timer has no room for its ending. */
+  readonly mayStartLate?: boolean;
+}
+
+export interface RecordedSeedOptions extends Recording {
+  readonly timer?: SeedTimer | undefined;
 }
 
 export async function runRecorded(
-  spec: SeedSpec,
-  { timer, mayBeginRound = () => true, ...options }: RecordedSeedOptions,
+  { spec, position, mayBeginRound = () => true, mayStartLate = false }: RecordedJob,
+  { timer, ...options }: RecordedSeedOptions,
   context: Context,
 ): Promise<{ readonly result: SeedResult; readonly run: RecordedRun; readonly isDropped?: true }> {
   const { catalog, observer, signal } = context;
@@ -48,6 +54,8 @@ export async function runRecorded(
   const request = {
     ...subject,
     ...options,
+    position,
+    mayStartLate,
     warnsOfSchedule: warnsOfOwnSchedule(spec),
     requiresAllRounds: isAsGiven(spec),
   };

@@ -13,7 +13,7 @@ import type { SharedCheck } from '../../run/learned-resources.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { RunningSeed, SeedStatus } from '../../views/seed-status.ts';
-import { type Context, inSeries, type Position, type SeedTracker } from '../context.ts';
+import { type Context, inSeries, type SeedTracker } from '../context.ts';
 import { runWatched } from '../coverage/watched-seed.ts';
 import { checkForSeed } from '../learning.ts';
 import { WAIT } from '../pool/batch.ts';
@@ -23,7 +23,7 @@ import { type Recording, type RecordingRequest, storeFailure } from '../recorded
 import { recipeName } from '../search/recipe-name.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
 import { type OverlapLimit, OverlappingSeeds } from './overlapping-seeds.ts';
-import { type RecordedSeedOptions, runRecorded } from './recorded-seed.ts';
+import { type RecordedJob, type RecordedSeedOptions, runRecorded } from './recorded-seed.ts';
 import {
   type FailureOptions,
   type Provisional,
@@ -43,14 +43,9 @@ const WORKER = fileURLToPath(new URL(`./seed-worker${EXTENSION}`, import.meta.ur
  */
 export const WORKER_SILENCE_MS = 300_000;
 
-export interface SeedJob extends UnrecordedSeed {
-  readonly position?: Position;
+export interface SeedJob extends UnrecordedSeed, RecordedJob {
   /** The check of the seed's resources, which the main process has made for a worker. */
   readonly check?: SharedCheck;
-  /** Only for a recorded seed. False ends it before its next round. */
-  readonly mayBeginRound?: () => boolean;
-  /** A real seed that is likely to fail starts even if the timer has no room for its ending. */
-  readonly mayStartLate?: boolean | undefined;
 }
 
 export interface SeedSuccess {
@@ -172,15 +167,11 @@ function runOverlapping<Job extends SeedJob>(
   context: Context,
 ): Promise<void> {
   const { clock, catalog } = context;
-  const run = ({ spec, position, mayBeginRound, mayStartLate }: Job, own: Context): Promise<SeedOutcome> => {
+  const run = (job: Job, own: Context): Promise<SeedOutcome> => {
     const startMs = clock.nowMs();
-    return runRecorded(
-      spec,
-      { ...recording, position, mayBeginRound, mayStartLate, timer: loop.timer },
-      own,
-    ).then(
+    return runRecorded(job, { ...recording, timer: loop.timer }, own).then(
       (outcome) => ({ ...outcome, wallMs: clock.nowMs() - startMs }),
-      (error: unknown) => seedError(error, spec, catalog),
+      (error: unknown) => seedError(error, job.spec, catalog),
     );
   };
   const runAll = (shared: Context): Promise<void> =>
@@ -190,18 +181,18 @@ function runOverlapping<Job extends SeedJob>(
 
 async function runHere(
   job: SeedJob,
-  recording: Omit<RecordedSeedOptions, 'position'> | null,
+  recording: RecordedSeedOptions | null,
   onProvisional: (provisional: Provisional) => void,
   context: Context,
 ): Promise<UntimedOutcome> {
-  const { spec, position, mayBeginRound, mayStartLate } = job;
+  const { spec } = job;
   const { catalog, signal } = context;
   try {
     if (recording === null) {
       await checkForSeed(spec, context);
       return await runWatched(job, { catalog, signal, onProvisional });
     }
-    return await runRecorded(spec, { ...recording, position, mayBeginRound, mayStartLate }, context);
+    return await runRecorded(job, recording, context);
   } catch (error) {
     return seedError(error, spec, catalog);
   }
