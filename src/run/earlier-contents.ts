@@ -114,7 +114,7 @@ export class EarlierContents {
     const command = `cp -R ${quoted(`${this.#copyDirectory}/.`)} ${quoted(this.#directory)}`;
     return [
       ...lines,
-      `To restore, read "Your own files" in docs/reference/target-files.md, and run: ${command}`,
+      `To restore, read "Restoring your files" in docs/reference/safety.md, and run: ${command}`,
     ];
   }
 

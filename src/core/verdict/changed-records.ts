@@ -1,4 +1,4 @@
-/** The records of the user that have changed during a command. See docs/reference/resources.md. */
+/** The records of the user that have changed during a command. See docs/reference/safety.md. */
 
 /** A run stores this, so it has none of the record's values but the id. */
 export interface ChangedRecord {
