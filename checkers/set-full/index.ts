@@ -18,6 +18,8 @@ import {
   configurable,
   type Examined,
   type History,
+  lastHealMs,
+  NS_PER_MS,
   TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -99,13 +101,19 @@ function check({ history, context, linearizable, skipped }: CheckInput): CheckRe
     ({ kind, absent }) => kind === 'lost' && (linearizable || !skipped.follows(absent)),
   );
   const findings = new Findings(ANOMALY_TRAITS);
-  for (const elementResult of lost) findings.add('lost', () => lostElement(history, elementResult));
+  // The last read of a run that was cut short may have begun during a fault, and is then only stale.
+  const healedNs = context.isCutShort && linearizable ? lastHealMs(context.faults) * NS_PER_MS : -Infinity;
+  const isUnderFault = ({ absent }: ElementResult): boolean => history.timeNsAt(absent) < healedNs;
+  for (const elementResult of lost)
+    if (!isUnderFault(elementResult)) findings.add('lost', () => lostElement(history, elementResult));
   for (const { unexpected, duplicated } of timelines) {
     for (const each of unexpected) findings.add('unexpected', () => unexpectedElement(history, each));
     for (const each of duplicated) findings.add('duplicated', () => duplicatedElement(history, each));
   }
   if (linearizable)
     for (const elementResult of stale) findings.add('stale', () => staleElement(history, elementResult));
+  for (const elementResult of lost.filter(isUnderFault))
+    findings.add('stale', () => lostElement(history, elementResult));
   const reads = parts.reduce((sum, part) => sum + part.reads.length, 0);
   const attempted = parts.reduce((sum, part) => sum + part.attempted(), 0);
   const stats = { sets: parts.length, reads, attempted, ...metrics(history, elementResults) };

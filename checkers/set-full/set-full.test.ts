@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf, type OpSpec } from '../testing/history.ts';
+import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
 import plugin, { type SetFullOptions, setFull } from './index.ts';
 import fuzz from './testing/set-full.fuzz.ts';
 
@@ -175,4 +175,16 @@ describe('set-full', () => {
     expect(() => plugin.create({ linearizable: 'yes' })).toThrow(BadInputError);
     expect(plugin.create({ linearizable: true }).name).toBe('set-full');
   });
+});
+
+it('calls an element stale, and not lost, if a run was cut short with its last read under a fault', () => {
+  const history = historyOf([
+    { process: 0, f: 'add', value: 1, fromMs: 0, toMs: 1 },
+    { process: 1, f: 'read', output: [], fromMs: 10, toMs: 11 },
+  ]);
+  const typesOf = (isCutShort, untilMs) =>
+    setFull({ linearizable: true })
+      .check(history, contextOf({ isCutShort, faults: [faultOf(2, untilMs)] }))
+      .anomalies.map(({ type }) => type);
+  expect([typesOf(true, 20), typesOf(true, 5), typesOf(false, 20)]).toEqual([['stale'], ['lost'], ['lost']]);
 });

@@ -138,7 +138,7 @@ export interface Examined {
   readonly isSituational?: boolean;
 }
 
-export type ExcuseCode = 'held-up' | 'blocked-connection' | 'starvation' | 'warm-up';
+export type ExcuseCode = 'held-up' | 'blocked-connection' | 'starvation' | 'warm-up' | 'missed-recovery';
 
 /** Anomalies that prove nothing against the system, because a circumstance of the run explains them. */
 export interface Excused {
@@ -157,7 +157,7 @@ export interface CheckResult {
   readonly anomalies: readonly Anomaly[];
   /** The result is unknown, and not invalid, because the system was as slow before any fault. */
   readonly excuse?: 'slow-start';
-  /** What made the result invalid before an excuse made it unknown. Added by faultline. */
+  /** The anomalies that an excuse has removed from the result. Added by faultline. */
   readonly excused?: Excused;
   /** Every bundled checker reports it with a valid or an invalid verdict. */
   readonly examined?: Examined;

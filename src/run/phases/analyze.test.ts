@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { historyOf } from '../../../checkers/testing/history.ts';
+import { describe, expect, it } from 'vitest';
+import { faultOf, historyOf } from '../../../checkers/testing/history.ts';
 import { TRAITS } from '../../core/verdict/anomaly-traits.ts';
 import { analyze } from './analyze.ts';
 
@@ -45,6 +45,28 @@ it.each([
     { valid: false, anomalies: [LOSS] },
   ]);
   expect(analyzed([failing('a', OUTAGE)], { evidence }).valid).toBe('unknown');
+});
+
+describe('a run that is cut short', () => {
+  const STALE = { type: 'stale', message: 'a read is stale', ops: [0], ...TRAITS.stale };
+  const cutShort = (anomalies, untilMs, evidence = { interrupted: true }) => {
+    const result = { ...failing('set', LOSS), anomalies };
+    const listed = [{ ...checkerOf(result), curableByWaiting: ['lost'] }];
+    const faults = [{ ...faultOf(0, untilMs), nodes: [] }];
+    const late = historyOf([{ process: 0, f: 'read', fromMs: 11_000, toMs: 11_010 }]);
+    return analyzed([], { checks: { listed }, faults, evidence, history: late }).results[0];
+  };
+
+  it.each([null, 5000])('has lost nothing for certain if its last fault ended at %s ms', (untilMs) => {
+    const excused = { by: 'missed-recovery', anomalies: [LOSS] };
+    expect(cutShort([LOSS], untilMs)).toMatchObject({ valid: 'unknown', anomalies: [], excused });
+    expect(cutShort([LOSS, STALE], untilMs)).toMatchObject({ valid: false, anomalies: [STALE], excused });
+  });
+
+  it('keeps a loss that outlasts the recovery period, as does a run that is whole', () => {
+    expect(cutShort([LOSS], 500).anomalies).toEqual([LOSS]);
+    expect(cutShort([LOSS], 5000, {}).anomalies).toEqual([LOSS]);
+  });
 });
 
 it('a hold-up does not excuse what the cluster has observed', () => {
