@@ -1,7 +1,7 @@
 /** The copies of a value explain the failures of replicas whose protocol and files no decoder knows. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { withFinding } from '../../src/engine/explain/followed-replay.ts';
 import { observe } from '../../src/engine/explain/observed-replay.ts';
@@ -266,6 +266,15 @@ describe('a read that misses a write', () => {
     expect(text).toContain(
       'db-2 sent the older value again at T, to db-1, and it reached db-1 after the write',
     );
+  });
+
+  it('does not call a concurrent write older', async () => {
+    const ops = [op(2, 1, 'write', 1234), op(2.1, 0, 'write', 4711), op(2.35, 0, 'read')];
+    const { finding } = (await explained('resends', ops)).replay;
+    const { history } = finding.trail.differences;
+    const [older, pairOf] = [finding.path.returned.op, history.pairOf.bind(history)];
+    vi.spyOn(history, 'pairOf').mockImplementation((i) => pairOf(i === older ? finding.suspect.op : i));
+    expect(findingOf(finding, finding.path, finding.leaders.terms).kind).toBe('applied-late');
   });
 });
 

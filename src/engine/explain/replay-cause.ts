@@ -4,7 +4,13 @@ import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
-import { conclusionOfCopies, isDecisive, neededRival, supersedes } from '../../rca/copies/conclusion.ts';
+import {
+  conclusionOfCopies,
+  isDecisive,
+  neededRival,
+  supersedes,
+  withRepeatedRead,
+} from '../../rca/copies/conclusion.ts';
 import { keyActionsOf } from '../../rca/copies/key-actions.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
@@ -63,7 +69,7 @@ export async function causeOfReplay(
   const ofCopies = input && decisive && conclusionOfCopies(input, decisive, siteLocator());
   const cause = {
     ...(ofCopies ?? {
-      conclusion: input === undefined ? [] : conclusionOf(input),
+      conclusion: input === undefined ? [] : withRepeatedRead(conclusionOf(input), finding, diagnosis),
       ...(diagnosis && { diagnosis: { stage: diagnosis.stage, defect: diagnosis.defect } }),
     }),
     ...(finding && { copies: pictureOf(finding, faults) }),

@@ -10,7 +10,7 @@ import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
 import { outcomeSentence } from '../conclusion/wording/outcome.ts';
 import { listed, moment, operationText, sentence } from '../conclusion/wording/phrases.ts';
-import type { SiteOf } from './clauses.ts';
+import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import { findingSentences } from './sentences.ts';
 import { overlappingWrite } from './suspects.ts';
@@ -107,6 +107,17 @@ export function conclusionOfCopies(
     ],
     diagnosis: DEFECTS[finding.kind],
   };
+}
+
+/** The decoded calls show which copy a read used, and the repeated read shows whether that copy only lags. */
+export function withRepeatedRead(
+  conclusion: readonly string[],
+  finding: Finding | undefined,
+  diagnosis: Diagnosis | undefined,
+): readonly string[] {
+  if (diagnosis?.stage !== 'observed' || !finding?.path?.later?.isHealed) return conclusion;
+  const clauses = new Clauses(finding, [], () => undefined).laterRead();
+  return conclusion.toSpliced(-1, 0, ...clauses.map((clause) => sentence(clause, [])));
 }
 
 /** If a node had the write and did not use it, only what it has logged since a fault may say why. */

@@ -139,7 +139,9 @@ function isFirstUse({ trail, suspect: { key, observer } }: Facts, since: number)
 function returnOfOldValue({ trail, suspect, path, at }: Facts, node: string): Transfer | undefined {
   const { history } = trail.differences;
   const { op, trail: old } = path?.returned ?? {};
-  if (op === undefined || old === undefined || op > history.pairOf(suspect.op)) return undefined;
+  if (op === undefined || old === undefined) return undefined;
+  // Of two concurrent writes, the system may have ordered either one first.
+  if (history.outcomeOf(op) !== 'ok' || history.pairOf(op) > suspect.op) return undefined;
   // In a collection or a total, one value does not replace another.
   const result = history.valueAt(history.pairOf(suspect.observer!));
   if (![history.valueAt(op)].flat().includes(result)) return undefined;
