@@ -51,7 +51,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const missing = `${describer.missingFrom('a read')}, before that read began`;
   const ending =
     again === NONE
-      ? [`${shown}, so the element was missing only temporarily.`]
+      ? [`${shown}, so the element still existed on the node of that read.`]
       : [
           `Operation ${again}, which began at ${describer.at(again)}, added it again.`,
           `${shown}, but that add accounts for it, so the element may have been lost and not merely late.`,

@@ -103,7 +103,7 @@ describe('set-full', () => {
       'Operation 4, which began at 0.03 s, added it again.',
       expect.stringContaining('may have been lost'),
     ]);
-    for (const againMs of [10, 50]) expect(witness(againMs).steps.at(-1)).toContain('only temporarily');
+    for (const againMs of [10, 50]) expect(witness(againMs).steps.at(-1)).toContain('still existed');
   });
 
   it('treats an element as known from its first read, whatever the outcome of its add', () => {

@@ -228,7 +228,7 @@ describe('a read that misses a write', () => {
   it.each([true, false])('names a concurrent write only if the run is minimal: %s', async (isMinimal) => {
     const ops = [op(2, 1, 'add', 4711), op(2, 2, 'add', 1234), op(2.5, 2, 'read')];
     const { text } = await explained('no-apply', ops, { workload: 'set', isMinimal });
-    expect(/The failure needs "add \d+" on key 0, which ran on db-\d at the same time/.test(text)).toBe(
+    expect(/needs another write, "add \d+" on key 0 \(op \d\), which ran on db-\d/.test(text)).toBe(
       isMinimal,
     );
     expect(text.startsWith('Of two concurrent writes')).toBe(isMinimal);

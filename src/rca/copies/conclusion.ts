@@ -47,7 +47,7 @@ const KINDS_OF_FAILOVER: readonly Finding['kind'][] = [
   'former-leader-read',
 ];
 const FAULTS_LISTED_MAX = 3;
-const RIVAL_HEADLINE = 'Of two concurrent writes, one was received but did not take effect.';
+const RIVAL_HEADLINE = 'Of two concurrent writes, only one shows in the result, as in a lost update.';
 
 /** False if the experiments could change the conclusion only by showing a failover. */
 export function mayNeedCopies(diagnosis: Diagnosis | undefined): boolean {
@@ -141,7 +141,8 @@ export function neededRival(
 function rivalClause(history: ConclusionInput['history'], rival: number): string {
   const node = recipientOf(history, rival);
   const place = node === undefined ? '' : ` on ${node}`;
-  return `the failure needs ${operationText(history, rival)}, which ran${place} at the same time as the write`;
+  const write = `${operationText(history, rival)} (op ${rival})`;
+  return `the failure needs another write, ${write}, which ran${place} at the same time`;
 }
 
 function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {

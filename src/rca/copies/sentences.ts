@@ -9,7 +9,7 @@ import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 /** The clauses of a longer sentence become sentences of their own. */
 const SENTENCE_CHARS_MAX = 200;
 const NOT_APPLIED =
-  'the node may have discarded the write, or may have lacked another message or record, such as a commit';
+  'another write may have replaced it, or the node may have discarded it or lacked its commit';
 
 export function findingSentences(
   finding: KnownFinding,
