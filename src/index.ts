@@ -340,6 +340,7 @@ export {
   likelyCause,
 } from './core/verdict/leading-anomaly.ts';
 export { hasLostWitness } from './core/verdict/lost-witness.ts';
+export type { Mismatch, MismatchSide } from './core/verdict/mismatch.ts';
 export { type Counts, type Provenance, RESULT_VERSION, type RunResult } from './core/verdict/run-result.ts';
 export {
   type Anomaly,
@@ -453,6 +454,7 @@ export {
   serverTarget,
 } from './target/unloaded.ts';
 export { FIGURES, METRICS } from './views/metrics.ts';
+export { type MismatchView, mismatchView } from './views/mismatch.ts';
 export { type NodeSpan, nodeSpansOf } from './views/node-spans.ts';
 export { probesOf } from './views/probes.ts';
 export type {

@@ -5,6 +5,7 @@ const FILES: PageFiles = {
   page: 'templates/page.hbs',
   parts: [
     'templates/hero.hbs',
+    'templates/mismatch.hbs',
     'templates/section.hbs',
     'templates/command.hbs',
     'templates/operations.hbs',
@@ -34,6 +35,7 @@ const FILES: PageFiles = {
   styles: [
     'page/base.css',
     'page/first.css',
+    'page/mismatch.css',
     'page/pictures.css',
     'page/swimlanes.css',
     'page/copies.css',

@@ -169,6 +169,8 @@ export {
   type MemberFaults,
   type Misapplied,
   type MisappliedWrite,
+  type Mismatch,
+  type MismatchSide,
   type MqttDescription,
   type MultiRoleTarget,
   majorityOf,

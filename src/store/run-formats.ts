@@ -250,6 +250,7 @@ const anomaly = v.object({
   type: string,
   ...ANOMALY_IDENTITY,
   message: string,
+  mismatch: v.optional(v.object({})),
   steps: v.optional(strings),
   advice: v.optional(strings),
   ops: numbers,

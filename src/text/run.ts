@@ -23,6 +23,7 @@ import { testedName } from '../views/tested-name.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';
 import { displayPath, duration, grouped, labelled, moment, plural, speed } from './format.ts';
+import { mismatchLines } from './mismatch.ts';
 import type { Painter } from './painter.ts';
 import { qualifiedVerdict, warningLines } from './warnings.ts';
 
@@ -164,7 +165,8 @@ function witnessLines(
     const exits = consequences.get(anomaly)?.map(({ node, atNs }) => `${node} at ${moment(atNs)}`);
     if (exits !== undefined)
       return [line, `        likely a consequence of the exit of ${exits.join(' and ')}`];
-    const head = [line, ...(mayBeWaiting(anomaly) ? waitingLines(consequences) : [])];
+    const sides = i === 0 && detail !== 'none' ? mismatchLines(anomaly, paint, '        ') : [];
+    const head = [line, ...sides, ...(mayBeWaiting(anomaly) ? waitingLines(consequences) : [])];
     if (i > 0 || detail === 'none') return head;
     const [steps, requests] = [stepLines(anomaly), exchangeLines(anomaly)];
     if (detail === 'full') return [...head, ...steps, ...requests, ...servedLines(anomaly)];

@@ -72,16 +72,15 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
       (reason) => reason !== sentence,
     ),
   ];
-  // A conclusion is in time order, so it would open with the violation and end with what clients saw.
-  const ordered =
-    violation === undefined ? conclusion : [...conclusion.slice(-1), ...conclusion.slice(0, -1)];
-  const sentences = headline === null ? [] : ordered.map((each) => clip(each, SENTENCE_CHARS_MAX));
+  // The last sentence of a conclusion says what the clients saw, which a reader needs first.
+  const sentences = headline === null ? [] : conclusion.map((each) => clip(each, SENTENCE_CHARS_MAX));
   const opening = (sentences.join(' ') || sentence).toLowerCase();
   const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   return {
     verdict: verdictLabel(result.valid),
     headline,
-    conclusion: sentences,
+    symptom: sentences.at(-1) ?? null,
+    conclusion: sentences.slice(0, -1),
     isOfAnotherRun,
     failingRound: failingRoundOf(result, isOfAnotherRun),
     anomalyArgument: witness && quoted(String(witness.type)),

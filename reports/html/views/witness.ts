@@ -13,6 +13,8 @@ import {
   type FaultRecord,
   type History,
   type LogLine,
+  type MismatchView,
+  mismatchView,
   NONE,
   NS_PER_MS,
   type OpExchange,
@@ -77,6 +79,8 @@ export interface Witness {
   readonly total: string | null;
   readonly key: string | null;
   readonly message: string;
+  /** Null if the checker declares none. */
+  readonly mismatch: MismatchView | null;
   readonly pictures: readonly Picture[];
   /** Null if the anomaly has no operations, or is drawn as a cycle. */
   readonly swimlanes: Swimlanes | null;
@@ -149,6 +153,7 @@ export function witnessOf(
   const active = window === null || nodeEnd !== null ? [] : faultsDuring(dated, window);
   const steps = anomaly.steps ?? (anomaly.edges ?? []).map((edge) => edge.why);
   const exchangeCount = table.flatMap(({ exchanges }) => exchanges).length;
+  const mismatch = mismatchView(anomaly.mismatch);
   const hasLanes =
     window !== null && invocations.length > 0 && pictures.every(({ cycle }) => cycle.length === 0);
   return {
@@ -174,6 +179,7 @@ export function witnessOf(
     servedBy: nodesText(nodes),
     key: anomaly.key === undefined ? null : plainText(anomaly.key),
     message: clip(anomaly.message, TEXT_CHARS_MAX),
+    mismatch: mismatch === undefined ? null : { ...mismatch, subject: capitalised(mismatch.subject) },
     rulesOut: (anomaly.rulesOut ?? []).join(', ') || null,
     steps: steps.slice(0, STEPS_MAX).map(stepText),
     foldsArgument: scene !== undefined || pictures.length > 0 || steps.length > STEPS_OPEN_MAX,

@@ -8,6 +8,7 @@ import type { Crash } from '../crash.ts';
 import type { Key, OpExchange, ProcessId } from '../history/op.ts';
 import type { Warning } from '../warnings/row.ts';
 import type { AnomalyTraits } from './anomaly-traits.ts';
+import type { Mismatch } from './mismatch.ts';
 
 /** Valid, invalid, or unknown if the evidence does not decide. */
 export type Verdict = true | false | 'unknown';
@@ -70,6 +71,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly type: string;
   /** One sentence that states the contradiction, with the values. */
   readonly message: string;
+  /** What was expected and what was observed. Without it, the outputs show only the message. */
+  readonly mismatch?: Mismatch;
   /** The argument, step by step; each entry is a sentence, which lines of quoted output may follow. */
   readonly steps?: readonly string[];
   /** Those of `steps` that say how to accept the anomaly if it is intended. `explain` repeats them. */

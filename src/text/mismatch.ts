@@ -1,0 +1,21 @@
+/** The expected and the observed side of an anomaly, as two console lines. */
+import type { Anomaly } from '../core/verdict/verdict.ts';
+import { type MismatchPart, mismatchView } from '../views/mismatch.ts';
+import type { Painter } from './painter.ts';
+
+/** Empty if the checker declares no mismatch. */
+export function mismatchLines(
+  { mismatch }: Pick<Anomaly, 'mismatch'>,
+  paint: Painter,
+  indent: string,
+): string[] {
+  const view = mismatchView(mismatch);
+  if (view === undefined) return [];
+  const painted = (parts: readonly MismatchPart[], colour: 'green' | 'red'): string =>
+    parts.map(({ text, isDifferent }) => (isDifferent ? paint.in(text, colour) : text)).join('');
+  return [
+    `${view.subject}:`,
+    `  expected  ${painted(view.expected, 'green')}`,
+    `  observed  ${painted(view.observed, 'red')}`,
+  ].map((line) => indent + line);
+}
