@@ -338,6 +338,7 @@ export {
   inReadingOrder,
   invalidInReadingOrder,
   likelyCause,
+  readingRank,
 } from './core/verdict/leading-anomaly.ts';
 export { hasLostWitness } from './core/verdict/lost-witness.ts';
 export type { Mismatch, MismatchSide } from './core/verdict/mismatch.ts';

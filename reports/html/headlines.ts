@@ -32,6 +32,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     refused: 'Never succeeded without any fault',
     'refused-again': 'An acknowledged job was rejected on resubmission',
     'shown-twice': 'Duplicate element in a list',
+    'strong-convergence': 'Replicas with the same updates differ',
     stampede: 'Cache stampede',
     'thin-air-read': 'Garbage read: a value that was never written',
     'too-high': 'Estimate too high',

@@ -30,7 +30,8 @@ const causeIn = (run: string) => JSON.parse(user.read(run, 'explanation.json'));
 const unwrapped = (text: string) => text.replace(/\s+/g, ' ');
 
 function expectToOpenWithConclusion(stdout: string, run: string): void {
-  const conclusion = causeIn(run).conclusion.join(' ');
+  const sentences = causeIn(run).conclusion;
+  const conclusion = [sentences.at(-1), ...sentences.slice(0, -1)].join(' ');
   expect(conclusion).toMatch(/\w.*\.$/);
   expect(unwrapped(stdout.replace(/^INVALID.*\n/, '')).slice(0, conclusion.length)).toBe(conclusion);
   expect(

@@ -6,6 +6,7 @@ import {
   type NodeSpan,
   nodeSpansOf,
   type ReportInput,
+  readingRank,
 } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import { exitOf } from './node-end.ts';
@@ -34,8 +35,8 @@ export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead 
   const conclusion = cause?.conclusion ?? [];
   const witness = explainedWitness(input, explain);
   const isReal = input.result.traceHash === null;
-  // A violation inside a node is closer to the bug, but a reader first needs to know its effect.
-  if (witness === null || (witness.origin === 'node' && own.witness?.origin === 'client')) {
+  // A crash or a violation inside a node is closer to the bug, but a reader first needs to know its effect.
+  if (witness === null || (own.witness !== null && isCloserToBug(witness, own.witness))) {
     const nodeStates = nodeStatesOf(own.nodeSpans, own.witness?.window ?? null, isReal);
     return {
       conclusion: input.conclusion ?? [],
@@ -49,6 +50,11 @@ export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead 
   const spans = explained === undefined ? own.nodeSpans : spansOfRun(explained, endMs);
   const nodeStates = nodeStatesOf(spans, witness.window, isReal);
   return { conclusion, witness, nodeStates, isOfAnotherRun: explained !== undefined };
+}
+
+function isCloserToBug(explained: Witness, leading: Witness): boolean {
+  const isInside = explained.origin === 'node' || explained.severity === 'crash';
+  return isInside && readingRank(leading) < readingRank(explained);
 }
 
 export function spansOfRun(run: ExplainedRun, endMs: number): NodeSpan[] {

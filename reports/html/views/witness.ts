@@ -6,6 +6,7 @@ import {
   type Anomaly,
   type AnomalyOrigin,
   type AnomalySeverity,
+  type AnomalySymptom,
   anomalyCount,
   anomalyOrigin,
   anomalyTraits,
@@ -73,6 +74,9 @@ export interface Witness {
   readonly type: string;
   readonly severity: AnomalySeverity;
   readonly origin: AnomalyOrigin;
+  /** With the severity and the origin, these two rank the witness as its anomaly is ranked. */
+  readonly symptom: AnomalySymptom;
+  readonly detail: unknown;
   /** What broke, in a few words. */
   readonly headline: string;
   /** How many anomalies of this type the checker found: `at least 71`. Null if this is the only one. */
@@ -159,7 +163,8 @@ export function witnessOf(
   return {
     checker: check.label ?? check.checker,
     type: anomaly.type,
-    severity: anomalyTraits(anomaly).severity,
+    ...anomalyTraits(anomaly),
+    detail: anomaly.detail,
     origin: anomalyOrigin(anomaly),
     headline,
     pictures,

@@ -89,7 +89,7 @@ function factClaims(fact: Fact, run: Run): Claims {
       return {
         records: isEqual(fact.records, run.earlier),
         atMs: atMs === run.earlier[0]?.atMs,
-        areNecessary: !fact.areNecessary || run.isMinimal,
+        areNecessary: run.isMinimal === true,
       };
     case 'no-fault':
       return { kind: isBeforeFaults(run.failureMs), isWholeRun: !fact.isWholeRun || run.faults.length === 0 };

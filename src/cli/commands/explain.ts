@@ -24,6 +24,7 @@ import {
   paragraph,
   readyLines,
   reportLine,
+  symptomFirst,
   timelineLines,
 } from '../../text/explain/console.ts';
 import { mainFindingsOf } from '../../text/explain/explanation.ts';
@@ -97,7 +98,9 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
     onCounterfactuals({ cause: { conclusion }, shrinking, explanation }) {
       const isRefined = conclusion.some((sentence) => !printed.includes(sentence));
       terminal.print([
-        ...paragraph(isRefined ? ['The experiments refine the conclusion:', ...conclusion] : []),
+        ...paragraph(
+          isRefined ? ['The experiments refine the conclusion:', ...symptomFirst(conclusion)] : [],
+        ),
         ...paragraph([...mainFindingsOf(explanation), ...strictDiskLines(shrinking)]),
       ]);
     },
@@ -220,7 +223,7 @@ async function explainReal(
     terminal.print(paragraph([RECORDING_NOTICE]));
   const onFirstCause = ({ conclusion }: Explained['cause']): void =>
     terminal.print([
-      ...paragraph(['The recorded calls of a failing rerun show the cause:', ...conclusion]),
+      ...paragraph(['The recorded calls of a failing rerun show the cause:', ...symptomFirst(conclusion)]),
       ...readyLines(report),
     ]);
   const rest = { ...request, budgetMs: budget.leftMs, spentMs: 0, onFirstCause };
@@ -235,7 +238,11 @@ async function explainReal(
   if (rerun.source !== 'original') {
     const which = rerun.source === 'rerun' ? 'a failing rerun of that schedule' : 'an earlier failing rerun';
     const heading = `In ${which}, which the report now describes:`;
-    terminal.print([...paragraph([heading, ...rerun.cause.conclusion]), ...timelineLines(rerun.cause), '']);
+    terminal.print([
+      ...paragraph([heading, ...symptomFirst(rerun.cause.conclusion)]),
+      ...timelineLines(rerun.cause),
+      '',
+    ]);
   }
   const next = [labelled('next', shrinking.reproduce), ...pipeLines(scenario)];
   terminal.print([...cutoffLines(cutoff), ...next, reportLine(report)]);

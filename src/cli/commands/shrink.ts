@@ -28,6 +28,7 @@ import {
   locationLine,
   otherCauseLines,
   paragraph,
+  symptomFirst,
 } from '../../text/explain/console.ts';
 import { labelled } from '../../text/format.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
@@ -193,7 +194,7 @@ function printConclusion(
   const { conclusion, anomaly, advice = [] } = recorded ?? causeOfStored(run, failure);
   terminal.print([
     headline(result, terminal.paint),
-    ...paragraph(conclusion),
+    ...paragraph(symptomFirst(conclusion)),
     ...paragraph([`Anomaly, ${failure.type}: ${anomaly}`, ...advice]),
   ]);
   return conclusion;

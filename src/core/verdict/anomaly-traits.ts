@@ -1,6 +1,6 @@
 /** What an anomaly means. Its checker declares that, and ranking, shrinking and conclusions rely on it. */
 
-/** The most severe comes first. A crash leads, because its error is the best clue. */
+/** The most severe comes first. A crash identifies a failure, because its error is the best clue. */
 export const SEVERITIES = ['crash', 'loss', 'inconsistency', 'duplication', 'internal', 'liveness'] as const;
 
 /** Ranks the anomalies of a run. `liveness` is a lack of progress, and not a wrong result. */

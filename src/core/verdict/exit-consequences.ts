@@ -41,15 +41,6 @@ export function exitConsequences(results: readonly CheckResult[]): Map<Anomaly, 
   return consequences;
 }
 
-/**
- * The anomaly is accepted work that has had no effect yet, so it may be queued for a node that is down. An
- * effect that was seen and then vanished is a loss in any case.
- */
-export function mayBeWaiting(anomaly: Anomaly): boolean {
-  const { effects, wasSeen } = (anomaly.detail ?? {}) as { effects?: unknown; wasSeen?: unknown };
-  return anomalyTraits(anomaly).symptom === 'missing' && effects === 0 && wasSeen !== true;
-}
-
 function nodeOf({ detail }: Anomaly): string | undefined {
   return (detail as { readonly node?: string } | undefined)?.node;
 }

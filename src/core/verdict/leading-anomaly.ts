@@ -4,7 +4,13 @@
  */
 import type { History } from '../history/history.ts';
 import { bySeverity } from './anomalies.ts';
-import { type AnomalyOrigin, type AnomalyTraits, anomalyTraits, ORIGINS } from './anomaly-traits.ts';
+import {
+  type AnomalyOrigin,
+  type AnomalySeverity,
+  type AnomalyTraits,
+  anomalyTraits,
+  ORIGINS,
+} from './anomaly-traits.ts';
 import { invariantParts } from './invariant-message.ts';
 import type { Anomaly, CheckResult } from './verdict.ts';
 
@@ -15,6 +21,8 @@ export interface FoundAnomaly {
 
 type Ranked = AnomalyTraits & Pick<Anomaly, 'type' | 'message' | 'atNs' | 'detail'>;
 
+const OF_DATA: readonly AnomalySeverity[] = ['loss', 'inconsistency', 'duplication'];
+
 /** The declared origin. Earlier releases stored invariants and assertions without one. */
 export function anomalyOrigin(anomaly: Ranked): AnomalyOrigin {
   const declared = ORIGINS.find((each) => each === anomaly.origin);
@@ -24,10 +32,30 @@ export function anomalyOrigin(anomaly: Ranked): AnomalyOrigin {
   return isAssertion || invariantParts(anomaly) !== undefined ? 'node' : 'client';
 }
 
-/** Sorts by origin, and then by severity. */
+/**
+ * The anomaly is accepted work that has had no effect yet, so it may be queued for a node that is down. An
+ * effect that was seen and then vanished is a loss in any case.
+ */
+export function mayBeWaiting(anomaly: Ranked): boolean {
+  const { effects, wasSeen } = (anomaly.detail ?? {}) as { effects?: unknown; wasSeen?: unknown };
+  return anomalyTraits(anomaly).symptom === 'missing' && effects === 0 && wasSeen !== true;
+}
+
+/**
+ * 0: clients got lost or wrong data. 1: they saw a crash, errors or an outage. 2: only a node's state shows
+ * the anomaly.
+ */
+export function readingRank(anomaly: Ranked): number {
+  if (anomalyOrigin(anomaly) === 'node') return 2;
+  return OF_DATA.includes(anomalyTraits(anomaly).severity) && !mayBeWaiting(anomaly) ? 0 : 1;
+}
+
+/** Sorts by `readingRank`, and then by severity. */
 export function inReadingOrder<T extends Ranked>(anomalies: readonly T[]): T[] {
-  const ranked = bySeverity(anomalies);
-  return ORIGINS.flatMap((origin) => ranked.filter((each) => anomalyOrigin(each) === origin));
+  // Without a crash, work that is still missing is waiting for nothing.
+  const hasCrash = anomalies.some((each) => anomalyTraits(each).severity === 'crash');
+  const rankOf = (anomaly: T): number => Math.max(readingRank(anomaly), hasCrash ? 0 : 1);
+  return bySeverity(anomalies).sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** The anomalies of the invalid results, in reading order. */

@@ -384,7 +384,7 @@ describe('the words for other facts', () => {
     value: {},
     isConfirmed: true,
   });
-  const summary = (records, areNecessary) => ({ kind: 'faults', atMs: 100, records, areNecessary });
+  const summary = (records) => ({ kind: 'faults', atMs: 100, records });
 
   it.each([
     [
@@ -414,10 +414,9 @@ describe('the words for other facts', () => {
       '"write 3" on key 7 at n1 and "add 4" at n2 overlapped at 0.002 s.',
       [{ kind: 'overlap', atMs: 2, ops: [0, 2] }],
     ],
-    ['1 kill was injected at 0.100 s (whether it matters is not known).', [summary([kill(100)], false)]],
     [
       'This run needs 2 kills and 1 partition, injected between 0.100 s and 0.500 s, to fail.',
-      [summary([kill(100), kill(200), partition('12')], true)],
+      [summary([kill(100), kill(200), partition('12')])],
     ],
     [
       'Before any fault, n1 exited.',
@@ -432,9 +431,7 @@ describe('of many faults', () => {
   const many = [5200, 5400, 5600, 5800].map((atMs) => kill(atMs));
 
   it('none is singled out without a clue', () => {
-    expect(conclusionText(staleRead(many))).toContain(
-      '4 kills were injected between 5.200 s and 5.800 s (whether',
-    );
+    expect(conclusionText(staleRead(many))).not.toMatch(/kill/);
   });
 
   it.each([

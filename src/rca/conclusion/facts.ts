@@ -75,10 +75,9 @@ export interface FaultFact extends Dated<'fault'> {
   readonly ownHit?: TracedHit & { readonly operationText: string };
 }
 
-/** More faults than a sentence can list, or faults of which none stands out. */
+/** The faults of a minimal run, if they are more than a sentence can list. */
 export interface FaultSummary extends Dated<'faults'> {
   readonly records: readonly FaultRecord[];
-  readonly areNecessary: boolean;
 }
 
 export interface NoFault extends Dated<'no-fault'> {

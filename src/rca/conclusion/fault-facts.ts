@@ -74,7 +74,7 @@ export function faultFacts(
   const confirmed = all.filter(({ isConfirmed }) => isConfirmed);
   if (confirmed.length > 0 && confirmed.length <= NAMED_MAX)
     return { facts: withContext(confirmed), candidates: [] };
-  const summary = { kind: 'faults', atMs: records[0]!.atMs, records, areNecessary: isMinimal } as const;
+  const summary = { kind: 'faults', atMs: records[0]!.atMs, records } as const;
   const own = ownHitFacts(all, input, scope).slice(0, NEAR_MAX);
   const named = own.length > 0 ? own : outstanding(all, input, scope, clues);
   // Every fault of a minimal run is necessary, so naming the last ones blames no innocent fault.
@@ -83,8 +83,7 @@ export function faultFacts(
       facts: [summary, ...withContext(named.length > 0 ? named : lastHits(all, scope))],
       candidates: [],
     };
-  if (named.length === 0) return { facts: [summary], candidates: [] };
-  return { facts: withContext(named), candidates: records };
+  return { facts: withContext(named), candidates: named.length === 0 ? [] : records };
 }
 
 /** Whether the run passes without the fault, or significantly fewer reruns fail. */

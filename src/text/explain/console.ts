@@ -18,8 +18,16 @@ export function paragraph(lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [...lines, ''];
 }
 
+/** The last sentence of a conclusion says what the clients saw, which a reader needs first. */
+export function symptomFirst(conclusion: readonly string[]): string[] {
+  return [...conclusion.slice(-1), ...conclusion.slice(0, -1)];
+}
+
 export function causeLines({ conclusion = [], copies }: Cause): string[] {
-  return [...paragraph(conclusion), ...paragraph(copies === undefined ? [] : copiesLines(copies))];
+  return [
+    ...paragraph(symptomFirst(conclusion)),
+    ...paragraph(copies === undefined ? [] : copiesLines(copies)),
+  ];
 }
 
 /** The conclusion, followed by the run that it describes. */

@@ -82,7 +82,7 @@ describe('a step fault that was armed at 0 ms', () => {
   });
 
   it('is dated by its hit in a summary too', () => {
-    const summary = { kind: 'faults', atMs: 0, records: [armed(5), armed(7)], areNecessary: false };
+    const summary = { kind: 'faults', atMs: 0, records: [armed(5), armed(7)] };
     expect(clauseOf(summary, undefined, { nodes: ['api'] })).toContain('between 0.005 s and 0.007 s');
   });
 });

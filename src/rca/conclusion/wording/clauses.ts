@@ -97,16 +97,11 @@ function electionText({ node, rival, isObserved, atMs }: Election, when: string)
   return `${node} had become leader by ${moment(atMs)}${rival ? ` while ${rival} still claimed to lead` : ''}`;
 }
 
-function summaryText({ records, areNecessary }: FaultSummary): string {
+function summaryText({ records }: FaultSummary): string {
   // A step fault is armed first, and acts when its request comes.
   const times = records.map((record) => firstHitOf(record)?.atMs ?? record.atMs);
-  const first = moment(Math.min(...times));
-  if (records.length === 1)
-    return `${faultCounts(records)} was injected at ${first} (whether it matters is not known)`;
-  const period = `between ${first} and ${moment(Math.max(...times))}`;
-  return areNecessary
-    ? `this run needs ${faultCounts(records, Infinity)}, injected ${period}, to fail`
-    : `${faultCounts(records)} were injected ${period} (whether they matter is not known)`;
+  const period = `between ${moment(Math.min(...times))} and ${moment(Math.max(...times))}`;
+  return `this run needs ${faultCounts(records, Infinity)}, injected ${period}, to fail`;
 }
 
 function completionText(
