@@ -308,7 +308,7 @@ describe('the first screen', () => {
       cause: { ...cause, conclusion: ['n2 was <b>cut</b> off.'], anomaly: anomalyOf(smaller).message },
       explained: { ...smaller, ...smaller.result },
     });
-    expect(page.textOf('.hero .conclusion')).toBe('n2 was <b>cut</b> off.');
+    expect(page.textOf('.hero .symptom')).toBe('n2 was <b>cut</b> off.');
     expect(opsOf(page)).toEqual(anomalyOf(smaller).ops);
     expect(opsOf(page)).not.toEqual(anomalyOf(original).ops);
     expect(page.textOf('details:not([open]) .findings')).toBe('23/30 reruns fail.');
@@ -329,9 +329,24 @@ describe('the first screen', () => {
     expect(page.textOf('.side')).not.toContain('smaller');
   });
 
+  it('says what the clients saw, and how that differs from what was expected, before the rest', async () => {
+    const value = (given) => ({ kind: 'value', value: given });
+    const mismatch = { subject: 'the <i>read</i>', expected: value([1, '<u>']), observed: value([1, 3]) };
+    const results = original.result.results.map((check) => ({
+      ...check,
+      anomalies: check.anomalies.map((each) => ({ ...each, mismatch })),
+    }));
+    const result = { ...original.result, results, faults: [] };
+    const page = await openPage({ ...original, result, conclusion: ['n1 did it.', 'A client saw it.'] });
+    expect(page.textOf('.hero .verdict')).toMatch(
+      /needs no fault.*A client saw it.*<i>read<\/i>.*n1 did it/s,
+    );
+    expect([page.textOf('.hero .expected b'), page.textOf('.hero .observed b')]).toEqual(['"<u>"', '3']);
+  });
+
   it('with the explanation of an earlier release, describes its own run', async () => {
     const page = await openPage({ ...original, cause });
-    expect(page.textOf('.hero .conclusion')).toBe('From the history.');
+    expect(page.textOf('.hero .symptom')).toBe('From the history.');
     expect(opsOf(page)).toEqual(anomalyOf(original).ops);
   });
 });

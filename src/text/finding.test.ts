@@ -74,7 +74,7 @@ it.each([
     steps: { steps: [step], frames: [], addresses: [], omitted: 1 },
   };
   const [markdown, lines] = [findingMarkdown({ ...FINDING, cause }), conclusionLines(cause)];
-  expect(lines[0]).toBe(first);
+  expect(lines.slice(0, 2)).toEqual(['Outcome.', first]);
   for (const text of [markdown, lines.join()]) expect(text.includes('> marks')).toBe(isMarked);
   expect(markdown).not.toContain('see the report');
 });

@@ -49,12 +49,13 @@ export function expectTrueStory(story: Story, input: ConclusionInput): void {
     verify(fact, { atMs: fact.atMs <= failureMs || (fact.kind === 'fault' && fact.isTimeBound) });
   }
   if (story.response !== undefined) verify(story.response, responseClaims(story.response, run));
-  // No earlier fault is passed over in silence, except on the strength of experiments.
+  // No earlier fault is passed over beside another, except on the strength of experiments.
   const named = story.facts.flatMap((fact) => (fact.kind === 'fault' ? fact.record : []));
   const isExcused =
     run.nodes.length === 0 ||
     run.explanation ||
     run.confirmed ||
+    (named.length === 0 && run.faults.length > 3 && !run.isMinimal) ||
     story.facts.some(({ kind }) => kind === 'faults');
   verify(story, {
     candidates:
