@@ -19,6 +19,7 @@ import {
 import { TIME_POINTS } from '../formats/read-options.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
+import { standsForRun } from '../store/run-list.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
 import { displayPath } from '../text/format.ts';
@@ -143,6 +144,7 @@ function runNamed(name: string, runsDir: string): StoredRun {
 /** True for a file or the directory of another tool; false for what may be a stored run. */
 export function isHistoryFile(name: string): boolean {
   if (name === STANDARD_INPUT) return true;
+  if (standsForRun(name)) return false;
   const stats = statSync(name, { throwIfNoEntry: false });
   // A missing path with the extension of a history is meant as a file.
   if (stats === undefined) return /\.(jsonl?|edn|log|txt|[ct]sv|gz)$/.test(name);

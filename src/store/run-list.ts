@@ -1,5 +1,5 @@
 /** Lists stored runs, finds one by name, and suggests near matches. */
-import { type Dirent, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { type Dirent, existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BadInputError, FaultlineError } from '../core/errors.ts';
 import { editDistance, nearest } from '../core/nearest.ts';
@@ -33,8 +33,9 @@ export function listRuns(runsDir: string = RUNS_DIR): RunEntry[] {
   });
 }
 
-/** The directory of a run. Throws `no-such-run` with suggestions. */
-export function findRun(dirOrName: string, runsDir: string = RUNS_DIR): string {
+/** The directory of a run, which a file directly in it also names. Throws `no-such-run` with suggestions. */
+export function findRun(typed: string, runsDir: string = RUNS_DIR): string {
+  const dirOrName = [typed, join(runsDir, typed)].some(isFileInRun) ? dirname(typed) : typed;
   const parent = dirOrName === LATEST ? runsDir : dirname(dirOrName);
   const latest = basename(dirOrName) === LATEST ? latestIn(parent) : null;
   if (latest !== null && isRun(latest)) return latest;
@@ -44,6 +45,23 @@ export function findRun(dirOrName: string, runsDir: string = RUNS_DIR): string {
     'no-such-run',
     noSuchRun(latest ?? dirOrName, { runsDir, names: runNames(runsDir), named }),
   );
+}
+
+/** The report counts even if it is missing, because `report` and `open` render it. */
+function isFileInRun(file: string): boolean {
+  if (!isRun(dirname(file))) return false;
+  return basename(file) === FILES.report || statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+}
+
+/**
+ * For commands that take either a run or a file: true for a file that faultline has stored in a run, and that
+ * is no input by itself. A history and a shrunk run are such inputs.
+ */
+export function standsForRun(file: string): boolean {
+  const names: string[] = Object.values(FILES).filter(
+    (each) => each !== FILES.history && each !== FILES.shrunk,
+  );
+  return names.includes(basename(file)) && isFileInRun(file);
 }
 
 /**

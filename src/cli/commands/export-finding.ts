@@ -2,7 +2,6 @@
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
-import { FILES } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { reportLine } from '../../text/explain/console.ts';
 import { exportedLines } from '../../text/finding.ts';
@@ -22,10 +21,7 @@ export const exportAsFinding: Command = async (options, session) => {
       'name the run, as in "faultline export latest --finding DIR"',
     );
   const request = {
-    stored: readRun(
-      path.basename(source) === FILES.shrunk ? path.dirname(source) : source,
-      runsDirOf(options),
-    ),
+    stored: readRun(source, runsDirOf(options)),
     dir: path.resolve(options.text('finding')!),
     project: options.text('project'),
     included: options.list('include') ?? [],

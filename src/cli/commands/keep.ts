@@ -12,6 +12,7 @@ import { checkDestination, keep as keepFailure } from '../../engine/keep.ts';
 import { failureOf, withShrunk } from '../../engine/shrink.ts';
 import { isReproductionFile, readReproduction } from '../../store/reproduction-file.ts';
 import { FILES } from '../../store/run-directory.ts';
+import { standsForRun } from '../../store/run-list.ts';
 import { displayPath, grouped, labelled, plural } from '../../text/format.ts';
 import type { Command, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
@@ -46,7 +47,7 @@ export const keep: Command = async (options, session) => {
 async function shrunkOf(options: Options, session: Session): Promise<Reproduction> {
   const given = options.list('module') ?? [];
   const source = options.text('run');
-  if (isReproductionFile(source)) {
+  if (isReproductionFile(source) && !standsForRun(source)) {
     const shrunk = readShrunk({ source, given, note: (text) => session.terminal.note(text) });
     checkSimulated(shrunk.scenario);
     return shrunk;

@@ -12,6 +12,7 @@ import type { Destination, SimulatedFailure } from '../../engine/transfer/forms.
 import { isObservable, transfer } from '../../engine/transfer.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { FILES } from '../../store/run-directory.ts';
+import { standsForRun } from '../../store/run-list.ts';
 import { displayPath } from '../../text/format.ts';
 import { caseOfRun, incompleteCase } from '../../text/results/case.ts';
 import {
@@ -89,7 +90,7 @@ function givenDestination(options: Options): Destination {
 function simulatedFailure(options: Options, terminal: Terminal): SimulatedFailure {
   const given = options.list('module') ?? [];
   const named = options.text('run');
-  if (isReproductionFile(named)) {
+  if (isReproductionFile(named) && !standsForRun(named)) {
     const shrunk = readShrunk({ source: named, given, note: (text) => terminal.note(text) });
     return { ...shrunk, source: displayPath(realpathSync(named)) };
   }

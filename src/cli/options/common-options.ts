@@ -6,7 +6,7 @@ export const EXIT_CODES =
 
 export const TIME_DOC = 'TIME is a duration such as 500ms, 90s, 10m or 1h30m. A bare number is in seconds.';
 
-export const RUN_DOC = 'Directory or name of a stored run, or "latest"';
+export const RUN_DOC = 'Directory, name or report of a stored run, or "latest"';
 
 /** Every command has these. */
 export const GENERAL_OPTIONS = {
