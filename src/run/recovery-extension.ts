@@ -9,7 +9,7 @@ import { clientRequests, showsProgress } from '../core/liveness/requests.ts';
 import { isSimulated, type RecoveryPeriod, type Scenario } from '../core/scenario.ts';
 import { NS_PER_MS, NS_PER_S } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
-import type { CheckResult } from '../core/verdict/verdict.ts';
+import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
 import { checkersOf } from './checkers.ts';
 import { type Checks, loadChecks } from './checks.ts';
@@ -30,6 +30,8 @@ export class RecoveryExtension {
   #periods: readonly RecoveryPeriod[];
   /** By the length of the period, which is the bound of the liveness checks. */
   readonly #checks: ReadonlyMap<number, Checks>;
+  /** The first final anomaly that a check has found. */
+  firstAnomaly: Anomaly | undefined;
 
   /** Loads the checkers in advance, because a generator cannot wait for a promise. */
   static async create(
@@ -78,7 +80,9 @@ export class RecoveryExtension {
   hasFinalAnomaly(run: RunSoFar): boolean {
     const checks = this.#checks.get(run.scenario.recoveryS)!;
     const { results } = analyze({ ...run, checks, observed: run.results });
-    return finalAnomalies({ ...run, results }, this.#checkersOf(run)).length > 0;
+    const [anomaly] = finalAnomalies({ ...run, results }, this.#checkersOf(run));
+    this.firstAnomaly ??= anomaly;
+    return anomaly !== undefined;
   }
 
   /** Whether the run has had its longest period, and nothing has been served since its last heal. */

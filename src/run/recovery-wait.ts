@@ -38,6 +38,7 @@ export class RecoveryWait {
   /** Undefined until the run has been checked at that point. */
   #hasFailedUnderFaults: boolean | undefined;
   #hasFailedEarly: boolean | undefined;
+  #hasAnnounced = false;
 
   static async create(system: System, options: WaitOptions): Promise<RecoveryWait> {
     const { scenario, parts, catalog } = system;
@@ -126,7 +127,23 @@ export class RecoveryWait {
 
   #hasFinalAnomaly(): boolean {
     const unread = this.#runWithoutReads();
-    return unread !== undefined && this.#extension!.hasFinalAnomaly(unread);
+    const hasAnomaly = unread !== undefined && this.#extension!.hasFinalAnomaly(unread);
+    this.#announceAnomaly();
+    return hasAnomaly;
+  }
+
+  /** The rest of a real run may take minutes, so the user gets the first anomaly when a check finds it. */
+  #announceAnomaly(): void {
+    const anomaly = this.#extension?.firstAnomaly;
+    if (anomaly === undefined || this.#hasAnnounced) return;
+    this.#hasAnnounced = true;
+    this.#afterEvent(() => this.#system.note(`anomaly found, finishing the run: ${anomaly.message}`));
+  }
+
+  #afterEvent(report: () => void): void {
+    const { time } = this.#system.cluster;
+    if (time.afterEvent) time.afterEvent(report);
+    else report();
   }
 
   #staysDown(): boolean {
@@ -141,16 +158,15 @@ export class RecoveryWait {
 
   /** Checks the run so far, and returns the longer recovery period that it gets, if any. */
   #nextPeriod(extension: RecoveryExtension, hasFinalReads: boolean): RecoveryPeriod | undefined {
-    const { cluster, mask } = this.#system;
+    const { mask } = this.#system;
     const soFar = this.#runSoFar();
     const decision = soFar && extension.decide(soFar, hasFinalReads);
+    this.#announceAnomaly();
     if (soFar === undefined || decision === undefined) return undefined;
     const { logs: _logs, ...unlogged } = soFar;
     const record = { ...unlogged, results: mask.messages(decision.failed) };
     const outcome = { ...record, ...verdictOfRun(record), counts: countOutcomes(soFar.history) };
-    const report = (): void => this.#options.onExtend?.(outcome);
-    if (cluster.time.afterEvent) cluster.time.afterEvent(report);
-    else report();
+    this.#afterEvent(() => this.#options.onExtend?.(outcome));
     return decision.period;
   }
 

@@ -126,10 +126,15 @@ it('gives a nemesis that found no turn in its round a make-up fault', async () =
   expect([outcome.valid, ...late.map(({ nemesis }) => nemesis)]).toEqual([true, 'kill', 'pause', 'clock']);
 });
 
-it('begins no round after an anomaly', async () => {
+it('reports an anomaly once it is known, and begins no further round', async () => {
   const stale = { nemeses: ['partition'], pace: 'adaptive', rate: 100, timeLimitS: 5 };
-  const outcome = await ran({ ...RAFT, bug: 'stale-read', invariants: false, rounds: Array(20).fill(stale) });
+  const notes = [];
+  const outcome = await ran(
+    { ...RAFT, bug: 'stale-read', invariants: false, rounds: Array(20).fill(stale) },
+    { onNote: (text) => notes.push(text) },
+  );
   const [anomaly] = outcome.results.flatMap(({ anomalies }) => anomalies);
+  expect(notes).toEqual([`anomaly found, finishing the run: ${anomaly.message}`]);
   const provenMs = outcome.history.timeNsAt(Math.max(...anomaly.ops)) / 1e6;
   expect(outcome.scenario.rounds.length).toBeLessThan(20);
   expect(roundIndexAt(outcome.evidence.rounds, provenMs)).toBe(outcome.scenario.rounds.length - 1);

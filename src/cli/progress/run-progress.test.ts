@@ -6,7 +6,7 @@ it.each([
   [18, /waiting for the operation "effects" … 12(\.0)? s/],
 ])('after the load, with an operation in flight since %s s, the line matches %s', (sinceS, pattern) => {
   const lines: string[] = [];
-  const terminal = { isLive: true, live: (line) => lines.push(line) };
+  const terminal = { isLive: true, columns: 120, live: (line) => lines.push(line) };
   const scenario = { on: 'compose', nodes: 1, nemeses: [], timeLimitS: 5, recoveryS: 5 };
   const progress = new RunProgress(scenario, terminal, new AbortController().signal);
   const times = [0];
@@ -25,7 +25,7 @@ it.each([
   [[], 'local 0.0/5 s  '],
 ])('with the nemeses %j, the line has "%s"', (nemeses, text) => {
   const lines: string[] = [];
-  const terminal = { isLive: true, live: (line) => lines.push(line) };
+  const terminal = { isLive: true, columns: 120, live: (line) => lines.push(line) };
   const scenario = { on: 'local', nodes: 1, nemeses, timeLimitS: 5, recoveryS: 10 };
   const progress = new RunProgress(scenario, terminal, new AbortController().signal);
   progress.begin({ nowNs: () => 0, counts: () => ({ ok: 0, fail: 0, info: 0 }), activeFaults: () => [] });
@@ -43,4 +43,25 @@ it.each([
     faultDelay: () => ({ kind, fromNs: 4.5e9 }),
   };
   expect(faultsText(progress)).toBe(text);
+});
+
+it.each([
+  [120, 'docker 0.0/70 s (incl. 10 s recovery)  0 ops/s  ok 12,878 fail 310 info 25  '],
+  [80, 'docker 0.0/70 s  ok 12,878 fail 310 info 25  '],
+  [60, 'docker 0.0/70 s  '],
+])('at %i columns, the line keeps the faults', (columns, start) => {
+  const lines: string[] = [];
+  const terminal = { isLive: true, columns, live: (line) => lines.push(line) };
+  const scenario = { on: 'docker', nodes: 5, nemeses: ['kill'], timeLimitS: 60, recoveryS: 10 };
+  const progress = new RunProgress(scenario, terminal, new AbortController().signal);
+  progress.begin({
+    nowNs: () => 0,
+    counts: () => ({ ok: 12_878, fail: 310, info: 25 }),
+    activeFaults: () => [
+      { f: 'start-partition', nodes: ['n1', 'n2', 'n3'] },
+      { f: 'kill', nodes: ['n4', 'n5'] },
+    ],
+  });
+  progress.end();
+  expect(lines[1]).toBe(`${start}partition n1 n2 n3, kill n4 n5`);
 });

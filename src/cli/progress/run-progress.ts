@@ -93,25 +93,37 @@ export class RunProgress implements RunTracker {
     if (this.#scenario.rounds !== undefined) return this.#inRound(progress, runMs, opsPerSecond);
     const recoveryMs = totalMs - timeLimitS * 1000;
     const recovery = recoveryMs > 0 ? ` (incl. ${seconds(recoveryMs)} recovery)` : '';
-    const total = runMs > totalMs ? ' s' : `/${seconds(totalMs)}${recovery}`;
+    const total = runMs > totalMs ? ' s' : `/${seconds(totalMs)}`;
     // In real time, the total already shows what is left, and the line must have room for the faults.
     const estimate = isSimulated({ on }) ? [`${duration(leftMs)} left`] : [];
-    return [
-      `${on} ${(runMs / 1000).toFixed(1)}${total}`,
-      `${grouped(opsPerSecond)} ops/s`,
-      `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`,
-      ...(leftMs > 0 ? estimate : [finalActivity(progress)]),
-      faultsText(progress),
-    ].join('  ');
+    const time = `${on} ${(runMs / 1000).toFixed(1)}${total}`;
+    const rate = `${grouped(opsPerSecond)} ops/s`;
+    const counts = `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`;
+    const rest = [...(leftMs > 0 ? estimate : [finalActivity(progress)]), faultsText(progress)];
+    return this.#firstThatFits([
+      [runMs > totalMs ? time : time + recovery, rate, counts, ...rest],
+      [time, rate, counts, ...rest],
+      [time, counts, ...rest],
+      [time, ...rest],
+      [time, faultsText(progress)],
+    ]);
+  }
+
+  /** A terminal cuts off the end of the line, which has the faults. A log gets the whole first form. */
+  #firstThatFits(forms: readonly (readonly string[])[]): string {
+    const { isLive, columns } = this.#terminal;
+    const lines = forms.map((parts) => parts.join('  '));
+    return lines.find((line) => !isLive || line.length < columns) ?? lines.at(-1)!;
   }
 
   #inRound(progress: Progress, runMs: number, opsPerSecond: number): string {
-    return [
-      `${this.#scenario.on} ${(runMs / 1000).toFixed(1)} s`,
-      progress.roundName?.() ?? 'load',
-      `${grouped(opsPerSecond)} ops/s`,
-      faultsText(progress),
-    ].join('  ');
+    const time = `${this.#scenario.on} ${(runMs / 1000).toFixed(1)} s`;
+    const [round, faults] = [progress.roundName?.() ?? 'load', faultsText(progress)];
+    return this.#firstThatFits([
+      [time, round, `${grouped(opsPerSecond)} ops/s`, faults],
+      [time, round, faults],
+      [time, faults],
+    ]);
   }
 
   #rate(now: Sample): number {

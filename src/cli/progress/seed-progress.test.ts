@@ -13,3 +13,13 @@ it('the line shows the round and the faults of each overlapping cluster', () => 
   progress.end();
   expect(lines.join('\n')).toContain('[round 2: kill n1]  [faults withheld for 2 s]');
 });
+
+it('with a budget, the line shows that budget, and no estimate from the number of seeds', () => {
+  const lines: string[] = [];
+  const terminal = { isLive: true, live: (line) => lines.push(line) };
+  const progress = new SeedProgress({ seeds: 1000, budgetMs: 45_000 }, terminal);
+  progress.add({ valid: true, durationMs: 1000 });
+  progress.phase('searching');
+  progress.end();
+  expect(lines[1]).toMatch(/ of 45(\.0)? s$/);
+});
