@@ -1,6 +1,6 @@
 /** What a user may have meant by an unknown command or option. */
 import { Catalog } from '../catalog.ts';
-import { nearest } from '../core/nearest.ts';
+import { nearestPlausible } from '../core/nearest.ts';
 import { type CommandSpec, optionsOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { visibleOptions } from './options/option.ts';
@@ -27,6 +27,7 @@ const OPTION_SYNONYMS: Synonyms = {
   nodes: ['node-count'],
   on: ['deployment'],
   out: ['output'],
+  listen: ['port', 'host'],
 };
 
 /** The options whose values get typed as flags, as in `--docker`, with the kind of plug-in that they name. */
@@ -40,7 +41,7 @@ const PLUGIN_OPTIONS = [
 export function suggestCommand(typed: string): string | undefined {
   const names = COMMANDS.map(({ name }) => name);
   if (new Catalog().names('target').includes(typed)) return `test ${typed}`;
-  return synonymOf(typed, names, COMMAND_SYNONYMS) ?? nearest(typed, names);
+  return synonymOf(typed, names, COMMAND_SYNONYMS) ?? nearestPlausible(typed, names);
 }
 
 /** `typed` has no dashes, and the suggestion has them. */
@@ -52,10 +53,8 @@ export function suggestOption(typed: string, spec: CommandSpec): string | undefi
   // `--jobs` is the option of another command, although a workload has that name too.
   for (const [option, kind] of commandsWithOption(typed).length > 0 ? [] : PLUGIN_OPTIONS)
     if (names.includes(option) && catalog.names(kind).includes(typed)) return `--${option} ${typed}`;
-  return nearest(
-    `--${typed}`,
-    names.map((name) => `--${name}`),
-  );
+  const near = nearestPlausible(typed, names);
+  return near === undefined ? undefined : `--${near}`;
 }
 
 export function commandsWithOption(option: string): string[] {

@@ -26,6 +26,13 @@ export function nearest(typed: string, known: readonly string[]): string | undef
   return ranked[0]?.name;
 }
 
+/** Like `nearest`, but not if half of the input would change: two edits turn `all` into `lab`. */
+export function nearestPlausible(typed: string, known: readonly string[]): string | undefined {
+  const editsMax = Math.max(1, (typed.length - 1) / 2);
+  const plausible = known.filter((name) => name.startsWith(typed) || editDistance(typed, name) <= editsMax);
+  return nearest(typed, plausible);
+}
+
 /** What other tools call the bundled plug-ins. No spelling distance connects these names. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   clock: ['skew', 'drift', 'time'],
@@ -44,7 +51,7 @@ function meant(typed: string, known: readonly string[]): string | undefined {
   const words = typed.toLowerCase().split(/[-_ ]/);
   return (
     synonymOf(typed) ??
-    nearest(typed, known) ??
+    nearestPlausible(typed, known) ??
     words.find((word) => known.includes(word)) ??
     words.map(synonymOf).find((name) => name !== undefined)
   );

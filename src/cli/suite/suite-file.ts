@@ -1,8 +1,9 @@
 /** Reads a suite from its YAML file (docs/reference/suites.md). Every error has the file and the line. */
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { currentPath } from '../../catalog/moved-paths.ts';
 import { readYaml, type YamlFile } from '../../catalog/yaml-file.ts';
-import type { BadInputError } from '../../core/errors.ts';
+import { BadInputError } from '../../core/errors.ts';
 import { type Path, secondsOf } from '../../core/schema.ts';
 import { isSignature } from '../../engine/suite/failure-kind.ts';
 import type { Acknowledgement } from '../../engine/suite/known.ts';
@@ -59,14 +60,15 @@ export interface GivenTest {
 
 export const DRAWN = 'drawn';
 /** The name that the output uses. `drawn` is the former one, which the ids of cells keep. */
-const RANDOM = 'random';
+export const RANDOM = 'random';
 export const ALL = 'all';
 const SHRINK_S = 60;
 const SEEDS = 100;
 
 /** `budgetMs` overrides the budget of the file. */
 export async function readSuite(file: string, budgetMs?: number): Promise<SuiteFile> {
-  const yaml = await readYaml({ file, option: 'FILE', code: 'bad-suite' });
+  if (!existsSync(currentPath(file))) throw noSuchSuite(file);
+  const yaml = await readYaml({ file, option: 'the suite', code: 'bad-suite' });
   const fields = yaml.parse(SUITE_SCHEMA, { example: '"- { targets: all, seeds: 20 }"' });
   const { regressions = [], tests = [], acknowledged = [] } = fields;
   const ownBudgetS = fields.budget === undefined ? null : secondsOf(fields.budget);
@@ -107,6 +109,12 @@ export async function readSuite(file: string, budgetMs?: number): Promise<SuiteF
   if (entries[0] !== undefined)
     throw yaml.error(entries[0].line, `there is nothing to run: ${entries[0].text} matches no file`);
   throw yaml.error(1, 'there is nothing to run: "tests" and "regressions" are missing or empty');
+}
+
+function noSuchSuite(file: string): BadInputError {
+  const meant = [`${file}.yaml`, `${file}.yml`].find((each) => existsSync(each));
+  const hint = meant === undefined ? '' : `; did you mean "${meant}"?`;
+  return new BadInputError('no-such-file', `cannot read the suite ${file}: there is no such file${hint}`);
 }
 
 /**
