@@ -260,6 +260,7 @@ const check: CommandSpec = {
     'Check:': {
       checker: {
         list: true,
+        plugin: 'checker',
         takes: 'NAMES',
         doc: 'Checkers (default: those of the workload; for a file: what its operations suggest)',
       },
@@ -358,6 +359,7 @@ const report: CommandSpec = {
     'Report:': {
       out: { takes: 'FILE', doc: 'Where to write it (default: report.html in the run directory)' },
       charts: { takes: 'DIR', doc: 'Also write each chart there, as SVG and PNG' },
+      open: { doc: 'Then open it in the browser' },
       ...RESULTS_OPTION,
       ...MODULE_OPTION,
       ...RUNS_OPTION,
@@ -372,6 +374,20 @@ const report: CommandSpec = {
 
 It exits with 0 once the report is written, whatever the verdict. "faultline check" exits with the verdict.`,
   load: async () => (await import('./commands/report.ts')).report,
+};
+
+const open: CommandSpec = {
+  name: 'open',
+  isOptional: true,
+  positionals: { run: `${RUN_DOC} (default: latest)` },
+  summary: 'Open the report of a stored run in the browser',
+  groups: { 'Open:': { ...MODULE_OPTION, ...RUNS_OPTION }, 'General:': GENERAL_OPTIONS },
+  epilogue: `Examples:
+  faultline open
+      the report of the latest run, which is rendered first if it is missing
+
+It uses open on macOS, and xdg-open elsewhere. If that fails, it prints the path and still exits with 0.`,
+  load: async () => (await import('./commands/open.ts')).open,
 };
 
 const serve: CommandSpec = {
@@ -477,6 +493,20 @@ Beyond 10GiB, or the size in FAULTLINE_IMAGE_CACHE, the least recently used imag
   load: async () => (await import('./commands/cache.ts')).cache,
 };
 
+const completion: CommandSpec = {
+  name: 'completion',
+  isOptional: true,
+  positionals: { shell: 'bash or zsh (default: from $SHELL)' },
+  summary: 'Print the script for tab completion in bash or zsh',
+  groups: { 'General:': GENERAL_OPTIONS },
+  epilogue: `Examples:
+  faultline completion bash >> ~/.bashrc
+  faultline completion zsh >> ~/.zshrc
+
+The script calls the faultline in your PATH. It completes commands, options and bundled names.`,
+  load: async () => (await import('./commands/completion.ts')).completion,
+};
+
 const init: CommandSpec = {
   name: 'init',
   isOptional: true,
@@ -497,7 +527,11 @@ const init: CommandSpec = {
       run: { takes: 'COMMAND', doc: 'Starts your server on {host} and {port}; {dir} is this directory' },
       port: { takes: 'N', doc: 'The port of the server (default: from the files, or 8080)' },
       service: { takes: 'NAME', doc: 'The Compose service that serves HTTP (default: from the file)' },
-      on: { takes: 'NAME', doc: 'The deployment for --check, such as sim (default: local, or compose)' },
+      on: {
+        takes: 'NAME',
+        plugin: 'deployment',
+        doc: 'The deployment for --check, such as sim (default: local, or compose)',
+      },
     },
     'General:': GENERAL_OPTIONS,
   },
@@ -517,8 +551,8 @@ const init: CommandSpec = {
 export const COMMAND_GROUPS: Readonly<Record<string, readonly CommandSpec[]>> = {
   'Common commands:': [test, soak, suite, explain, check, init],
   'Debugging a failure:': [replay, shrink, debug, keep, bisect],
-  'Results:': [report, serve, exportHistory, merge],
-  'Other commands:': [maelstrom, list, doctor, heal, cache],
+  'Results:': [open, report, serve, exportHistory, merge],
+  'Other commands:': [maelstrom, list, doctor, heal, cache, completion],
 };
 
 export const COMMANDS: readonly CommandSpec[] = Object.values(COMMAND_GROUPS).flat();

@@ -11,11 +11,12 @@ import { COMMANDS } from './commands.ts';
 import { helpOf, overview } from './help.ts';
 import { errorJson, JSON_VERSION } from './json.ts';
 import { withConfig } from './options/config-file.ts';
-import { ownArguments } from './own-arguments.ts';
+import { COMPLETION_FLAG, ownArguments } from './own-arguments.ts';
 import type { Parsed } from './parse.ts';
 import { Results } from './results.ts';
 
 const HELP_COLUMNS = 100;
+const VERSION_WORDS: readonly string[] = ['--version', '-v', '-V', 'version'];
 
 export type Parser = (argv: readonly string[]) => Promise<Parsed>;
 
@@ -66,6 +67,11 @@ export class Invocation {
 
   async #dispatch(handleSignals: () => void): Promise<number> {
     const { terminal } = this.#session;
+    if (this.#argv[0] === COMPLETION_FLAG) {
+      const { completions } = await import('./completions.ts');
+      for (const word of completions(this.#argv.slice(1))) terminal.verbatim(word);
+      return EXIT.valid;
+    }
     const columns = Math.min(process.stdout.columns || HELP_COLUMNS, HELP_COLUMNS);
     const page = pageFor(ownArguments(this.#argv), columns);
     if (page !== null) {
@@ -103,7 +109,7 @@ export class Invocation {
 
 /** What --help or --version prints; null if neither was given. */
 function pageFor(argv: readonly string[], columns: number): string | null {
-  if (argv[0] === '--version') return faultlineVersion();
+  if (VERSION_WORDS.includes(argv[0] ?? '')) return faultlineVersion();
   const showsAll = argv.includes('--help-all');
   if (!showsAll && argv[0] !== 'help' && !argv.includes('--help') && !argv.includes('-h')) return null;
   const spec = argv

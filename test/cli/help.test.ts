@@ -61,8 +61,8 @@ describe.concurrent('help', () => {
     expect(listed(stdout)).toEqual([...new Set(listed(stdout))]);
   });
 
-  it('prints the version', async () => {
-    const { exitCode, stdout } = await user.run('--version');
+  it.each(['--version', '-v', 'version'])('%s prints the version', async (word) => {
+    const { exitCode, stdout } = await user.run(word);
     expect(stdout).toMatch(/^\d+\.\d+\.\d+$/);
     expect(exitCode).toBe(0);
   });

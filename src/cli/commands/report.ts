@@ -15,6 +15,7 @@ import { Painter } from '../../text/painter.ts';
 import { caseOf } from '../../text/results/case.ts';
 import { headline } from '../../text/run.ts';
 import type { Command } from '../command.ts';
+import { openReport } from '../opener.ts';
 import { storedRun, withModules } from '../options/inputs.ts';
 
 export const report: Command = async (options, { terminal }) => {
@@ -39,6 +40,7 @@ export const report: Command = async (options, { terminal }) => {
   const charts = dir === undefined ? [] : await writeCharts({ ...stored, result }, dir, catalog);
   if (dir !== undefined)
     terminal.out(labelled('charts', `${charts.length} files in ${quoted(displayPath(dir))}`));
+  const opening = options.flag('open') && { opened: await openReport(file, terminal) };
   return {
     exitCode: EXIT.valid,
     json: {
@@ -50,6 +52,7 @@ export const report: Command = async (options, { terminal }) => {
       warningDetails: warningsIn(result),
       slowestRecovery: result.slowestRecovery,
       charts: charts.map((each) => resolve(each)),
+      ...opening,
     },
     cases: [caseOf(result, { run: stored.dir, report: file })],
   };

@@ -13,6 +13,8 @@ export interface OptionSpec {
   readonly takes?: string;
   /** The option takes several values, comma-separated or repeated. */
   readonly list?: true;
+  /** The kind of plug-in that its value names, for shell completion and the schema of suites. */
+  readonly plugin?: 'workload' | 'nemesis' | 'checker' | 'deployment';
   /** In a YAML file, the value may be a list of maps, which the option receives as JSON. */
   readonly takesMaps?: boolean;
   /** The option still works, but the help and the suggestions omit it. */

@@ -17,6 +17,7 @@ import { readSchedule } from './schedule-file.ts';
 export const TARGET_OPTIONS = {
   workload: {
     short: 'w',
+    plugin: 'workload',
     takes: 'NAME',
     doc: 'A workload, or the path of your own (default: that of the first client; a soak also takes "all")',
   },
@@ -27,6 +28,7 @@ export const TARGET_OPTIONS = {
     doc: 'Settings of the target; "faultline list targets NAME" has them (default: the simulator samples some)',
   },
   on: {
+    plugin: 'deployment',
     takes: 'NAME',
     doc:
       'sim (simulator: replays exactly), local (processes), docker, netns, ssh, compose or kubernetes ' +
@@ -141,6 +143,7 @@ export const LOAD_OPTIONS = {
     doc: 'Models that transactions must satisfy, such as snapshot-isolation (default: strict-serializable)',
   },
   'also-check': {
+    plugin: 'checker',
     list: true,
     takes: 'NAMES',
     doc: 'Checkers to run besides those of the workload, as in answered,unhandled-exceptions',
@@ -155,6 +158,7 @@ export const LOAD_OPTIONS = {
 
 export const FAULT_OPTIONS = {
   nemesis: {
+    plugin: 'nemesis',
     list: true,
     takes: 'NAMES',
     doc: 'Faults, as in partition,kill; groups: net, process, clock, disk; or all (default: none)',

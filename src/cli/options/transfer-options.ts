@@ -5,7 +5,11 @@ import type { OptionSpecs } from './option.ts';
 
 export const TRANSFER_GROUPS: Readonly<Record<string, OptionSpecs>> = {
   'On a real deployment:': {
-    on: { takes: 'NAME', doc: 'Run a simulated failure on local, docker, compose, netns, ssh or kubernetes' },
+    on: {
+      takes: 'NAME',
+      plugin: 'deployment',
+      doc: 'Run a simulated failure on local, docker, compose, netns, ssh or kubernetes',
+    },
     'test-count': { takes: 'N', doc: 'The number of real runs (default: 6)' },
     form: {
       takes: 'NAME',

@@ -1,0 +1,27 @@
+/** `faultline open`: shows the report of a stored run in the browser. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { quoted } from '../../core/escaping/shell-word.ts';
+import { EXIT } from '../../core/verdict/verdict.ts';
+import { containedPath } from '../../store/contained-file.ts';
+import { FILES, LATEST } from '../../store/run-directory.ts';
+import { findRun } from '../../store/run-list.ts';
+import { displayPath, labelled } from '../../text/format.ts';
+import type { Command } from '../command.ts';
+import { openReport } from '../opener.ts';
+import { runsDirOf } from '../options/inputs.ts';
+import { Options } from '../options/option.ts';
+
+export const open: Command = async (options, session) => {
+  const { terminal } = session;
+  const dir = findRun(options.text('run') ?? LATEST, runsDirOf(options));
+  // A run may come from anywhere, and a link in it must not make the opener start another file.
+  const file = containedPath(dir, FILES.report);
+  if (existsSync(file)) terminal.out(labelled('report', quoted(displayPath(file))));
+  else {
+    const { report } = await import('./report.ts');
+    await report(new Options([['run', { text: dir, where: 'RUN' }]]).over(options), session);
+  }
+  const opened = await openReport(file, terminal);
+  return { exitCode: EXIT.valid, json: { run: resolve(dir), report: resolve(file), opened } };
+};
