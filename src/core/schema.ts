@@ -60,6 +60,8 @@ export function duration(least: 'above 0' | 'at least 0' | 'at least 1 s') {
     v.union([v.number(), v.string()], DURATION_EXAMPLES.s),
     v.check((given) => parseDuration(given, 's') !== undefined, DURATION_EXAMPLES.s),
     v.check((given) => isLongEnough(secondsOf(given)), least),
+    // The generator of the JSON Schemas cannot read a check.
+    v.metadata({ isDuration: true }),
   );
 }
 

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import { createDirectory } from '../store/create-directory.ts';
+import { schemaLine } from './schema-line.ts';
 
 export const DEFAULT_DIRECTORY = 'chaos';
 /** The directory appears unquoted in shell commands and in YAML. */
@@ -40,7 +41,8 @@ export function scaffold(directory: string, templateDirectory: string): Scaffold
     const text = readFileSync(path.join(templateDirectory, template), 'utf8')
       .replace(`./${DEFAULT_DIRECTORY}/target.ts`, target)
       .replace(`suite: ${DEFAULT_DIRECTORY}/suite.yaml`, `suite: ./${inside('suite.yaml')}`);
-    (create(file, text) ? created : skipped).push(file);
+    const head = template === 'suite.yaml' ? `${schemaLine('suite', file)}\n` : '';
+    (create(file, head + text) ? created : skipped).push(file);
   }
   return { target, created, skipped };
 }

@@ -192,6 +192,17 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     });
   },
 
+  /** open.integration.test.ts starts an opener. */
+  async open() {
+    expect((await new InProcessUser().runJson('open')).error?.code).toBe('no-such-run');
+  },
+
+  async completion() {
+    expect((await user.run('completion bash')).stdout).toMatch(/^complete .* faultline$/m);
+    expect((await user.run('completion zsh')).stdout).toMatch(/^#compdef faultline\n/);
+    expect((await user.run('completion csh')).stderr).toContain('unknown shell "csh"');
+  },
+
   async cache() {
     const previous = process.env.XDG_CACHE_HOME;
     onTestFinished(() => void vi.stubEnv('XDG_CACHE_HOME', previous));
@@ -217,4 +228,30 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
 it.each(COMMANDS.map(({ name }) => name))('faultline %s', async (name) => {
   expect(CASES, 'a new command needs a case in this file').toHaveProperty(name);
   await CASES[name]!();
+});
+
+it.each([
+  ['report', 'report.html'],
+  ['report', 'history.jsonl'],
+  ['check', 'report.html'],
+  ['check', 'result.json'],
+])('faultline %s takes the %s of a run for that run', async (command, file) => {
+  expect((await user.runJson(`${command} ${path.join(valid, file)}`)).run).toBe(valid);
+});
+
+it('a missing file other than the report names no run', async () => {
+  expect((await user.runJson(`report ${path.join(valid, 'typo')}`)).error?.code).toBe('no-such-run');
+});
+
+it('init names the schema in the suite and in a draft', async () => {
+  const author = new InProcessUser({ 'compose.yaml': 'services: { db: { image: redis } }' });
+  await author.run('init');
+  await author.run('init compose.yaml');
+  const firstLines = ['chaos/suite.yaml', 'compose.faultline.yaml'].map(
+    (file) => author.read(file).split('\n')[0],
+  );
+  expect(firstLines).toEqual([
+    '# yaml-language-server: $schema=../node_modules/faultline/docs/suite.schema.json',
+    '# yaml-language-server: $schema=node_modules/faultline/docs/target.schema.json',
+  ]);
 });

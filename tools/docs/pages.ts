@@ -22,8 +22,8 @@ export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
   [FAULT_MODEL]: () => withFaultTable(readPage(FAULT_MODEL), new Catalog()),
   'docs/reference/limits.md': limitsPage,
   [SEARCH]: () => withRecipeTable(readPage(SEARCH)),
-  'docs/suite.schema.json': () => `${JSON.stringify(suiteSchema())}\n`,
-  'docs/target.schema.json': () => `${JSON.stringify(targetSchema())}\n`,
+  'docs/suite.schema.json': async () => `${JSON.stringify(await suiteSchema())}\n`,
+  'docs/target.schema.json': async () => `${JSON.stringify(await targetSchema())}\n`,
 };
 
 export function readPage(file: string): string {

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { stringify } from 'yaml';
 import { hasExample } from '../../clients/resources/descriptions.ts';
 import { COMPOSE_FILE_SEPARATOR } from '../../core/compose-files.ts';
+import { schemaLine } from '../../engine/schema-line.ts';
 import type { Api } from './api.ts';
 import { servicesOf, storeGuesses } from './compose-guesses.ts';
 import { type Data, objectOf } from './data.ts';
@@ -93,7 +94,7 @@ export function draftFrom({ api: source, compose, target }: Sources, start: Star
         'resources:',
         ...indented([...entries, ...comments]),
       ]);
-      return `${[...head, '', ...body].join('\n')}\n`;
+      return `${[schemaLine('target', layout.file), ...head, '', ...body].join('\n')}\n`;
     },
   };
 }

@@ -177,7 +177,7 @@ export function rivalOf(nemesis: Nemesis, others: readonly Nemesis[]): Nemesis |
   return others.find(({ name }) => conflicts.includes(name));
 }
 
-function groupOf(capability: string): string {
+export function groupOf(capability: string): string {
   return capability.split('.')[0]!;
 }
 
