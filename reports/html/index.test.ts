@@ -139,6 +139,15 @@ describe('the page of an invalid run', () => {
     });
   });
 
+  it('has a strip with the faults, the rate and the anomaly, outside the collapsed sections', () => {
+    const titles = (selector: string) => page.all(`#strip ${selector} title`).map((each) => each.textContent);
+    expect(page.all('details #strip')).toEqual([]);
+    expect(page.textOf('#strip b')).toBe('The run at a glance.');
+    expect(titles('[data-lane=faults]')).toEqual(page.data.bands.map(({ title }) => title));
+    expect(titles('.pin')).toEqual([expect.stringContaining(page.data.anomalies[0]!.headline)]);
+    expect(page.all('#strip path.ok')).toHaveLength(1);
+  });
+
   it('has the logs of every node, those around the witness first', () => {
     expect(page.all('#logs details')).toHaveLength(5);
     expect(
@@ -172,6 +181,7 @@ describe('the page of other runs', () => {
     expect(page.all('.lead .checks li')).toHaveLength(3);
     expect(page.all('.witness')).toHaveLength(0);
     expect(page.data.anomalies).toEqual([]);
+    expect([page.all('#strip').length, page.all('#strip .pin').length]).toEqual([1, 0]);
     expect(misnested(page.text)).toBeNull();
   });
 
@@ -246,6 +256,18 @@ describe('untrusted values', () => {
     expect(page.data.texts.some((text) => text.includes('</script>'))).toBe(true);
   });
 
+  it('stay text in the fields of a log line, and in the strip', async () => {
+    const texts = [`became-leader ${JSON.stringify({ [POISON.slice(0, 40)]: POISON })}`, POISON, '<img> {}'];
+    const logs = texts.map((text) => ({ node: POISON, timeNs: 1e9, text }));
+    const page = await openPage({ ...sampleRun({ valid: true, opCount: 20 }), logs });
+    expect(page.all('img')).toEqual([]);
+    expect(misnested(page.text)).toBeNull();
+    expect(page.all('#logs pre b').map(({ textContent }) => textContent)).toEqual(['became-leader', '<img>']);
+    expect(page.textOf('#logs pre i')).toBe(`${POISON.slice(0, 40)}=`);
+    expect(page.textOf('#logs pre').split('\n')[1]).toBe(`    1.000000 s  ${POISON}`);
+    expect(page.textOf('[data-lane=leaders] title')).toContain(POISON);
+  });
+
   it('stay text in the cause too', async () => {
     const row = (kind: 'operation' | 'said') => ({ kind, atMs: 1, lanes: [POISON], text: POISON });
     const rows = [row('operation'), row('said')];
@@ -311,6 +333,7 @@ describe('the first screen', () => {
     expect(page.textOf('.hero .conclusion')).toBe('n2 was <b>cut</b> off.');
     expect(opsOf(page)).toEqual(anomalyOf(smaller).ops);
     expect(opsOf(page)).not.toEqual(anomalyOf(original).ops);
+    expect(page.textOf('#strip b')).toBe('The original run at a glance.');
     expect(page.textOf('details:not([open]) .findings')).toBe('23/30 reruns fail.');
     expect(misnested(page.text)).toBeNull();
   });

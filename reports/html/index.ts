@@ -32,6 +32,7 @@ import { latenciesOf } from './views/latency.ts';
 import { explainedWitness, leadOf, spansOfRun } from './views/lead.ts';
 import { nodeLogsOf } from './views/node-logs.ts';
 import { type Rates, ratesOf } from './views/rate.ts';
+import { stripView } from './views/strip.ts';
 import { lastOpMs, type Timeline, timelineOf } from './views/timeline.ts';
 import type { Witness } from './views/witness.ts';
 
@@ -84,6 +85,7 @@ async function render(input: ReportInput): Promise<string> {
     // A failure is explained on the first screen; everything else is a click away.
     opensSections: result.valid !== false || witness === null,
     hints: hintsOf(result),
+    strip: stripView({ bands, nodeSpans, rates, witnesses, endMs }),
     timeline: timelineNotes(timeline),
     nemeses: [...coloursOf(result)].map(([name, colour]) => ({ name, colour })),
     charts: await chartsOf(input, rates, { endMs, bands }),

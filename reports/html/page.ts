@@ -22,6 +22,7 @@ const FILES: PageFiles = {
     'templates/lamport.hbs',
     'templates/lamport-head.hbs',
     'templates/lamport-row.hbs',
+    'templates/strip.hbs',
     'templates/timeline.hbs',
     'templates/charts.hbs',
     'templates/plots.hbs',
@@ -42,6 +43,7 @@ const FILES: PageFiles = {
     'page/charts.css',
     'page/lamport.css',
     'page/steps.css',
+    'page/strip.css',
   ],
   scripts: [
     'page/page.js',
@@ -54,6 +56,8 @@ const FILES: PageFiles = {
     'page/timeline-moves.js',
     'page/timeline-filter.js',
     'page/charts.js',
+    'page/timeline-url.js',
+    'page/strip.js',
   ],
 };
 

@@ -153,6 +153,73 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     expect(errors).toEqual([]);
   });
 
+  it('opens the timeline at the moment of the strip that is clicked, or chosen by keyboard', async () => {
+    const page = await open('strip', '');
+    const anomalyView = await viewOf(page);
+    const endUs = await page.evaluate<number>('faultline.timeline.data.endUs');
+    const percents = async () => (await viewOf(page)).map((us) => Math.round((100 * us) / endUs));
+    const drawing = page.locator('#strip a > svg');
+    const { width, height } = (await drawing.boundingBox())!;
+    await drawing.click({ position: { x: width / 4, y: height / 2 } });
+    expect(await page.locator('#timeline-canvas').isVisible()).toBe(true);
+    expect(await percents()).toEqual([20, 30]);
+    await page.locator('#strip a').press('Enter');
+    expect(await viewOf(page)).toEqual(anomalyView);
+    for (const key of ['End', ...Array(5).fill('ArrowLeft'), 'Enter'])
+      await page.locator('#strip a').press(key);
+    expect(await percents()).toEqual([85, 95]);
+    await page.locator('#strip .pin path').click();
+    expect(await viewOf(page)).toEqual(anomalyView);
+    expect(errors).toEqual([]);
+  });
+
+  it('keeps the range, the filters and the selected operation in the URL', async () => {
+    const page = await open('url', '');
+    const said = page.locator('#timeline-said');
+    await page.locator('.lead [data-op]').first().click();
+    await page.locator('#timeline-canvas').press('-');
+    await page.selectOption('[name=outcome]', 'ok');
+    await page.fill('[name=text]', 'a&b=#%');
+    await expect.poll(() => page.url()).toMatch(/#timeline\?from=.*&op=\d+&outcome=ok&text=a%26b%3D%23%25$/);
+    const [url, view, selected] = [page.url(), await viewOf(page), await said.textContent()];
+    await page.goto('about:blank');
+    await page.goto(url);
+    expect(await said.isVisible()).toBe(true);
+    expect(await viewOf(page)).toEqual(view.map((us) => expect.closeTo(us, -1)));
+    expect(await said.textContent()).toBe(selected);
+    expect(await page.inputValue('[name=text]')).toBe('a&b=#%');
+    expect(await page.textContent('#timeline-count')).toMatch(/^0 of /);
+    expect(errors).toEqual([]);
+  });
+
+  it('ignores a damaged fragment, and still follows anchors', async () => {
+    const page = await open('fragment', '');
+    const initial = await viewOf(page);
+    const go = (hash: string) =>
+      page.evaluate(
+        `new Promise((done) => { onhashchange = done; location.hash = '${hash}'; }).then(() => 0)`,
+      );
+    const ranges = ['from=x&until=2', 'from=1', 'from=2&until=1', 'from=900&until=901', 'from=%E0&until='];
+    const others = ['op=99999999', 'anomaly=9', 'outcome=no'].map((each) => `from=1&until=2&${each}`);
+    for (const query of [...ranges, ...others]) {
+      await go(`timeline?${query}`);
+      expect(await viewOf(page), query).toEqual(initial);
+    }
+    await go('timeline');
+    expect(await page.locator('#timeline-canvas').isVisible()).toBe(true);
+    await go('timeline?from=1&until=2');
+    expect(await viewOf(page)).toEqual([1e6, 2e6]);
+    expect(errors).toEqual([]);
+  });
+
+  it('lists the log lines in view as fields, and filters them by what it shows', async () => {
+    const logs = ['voted {"term":3}', 'voted {"term":4}'].map((text) => ({ node: 'n1', timeNs: 1e9, text }));
+    const page = await open('fields', '', { logs });
+    await page.goto(`${page.url()}#timeline?from=0&until=2&text=term%3D4`);
+    await page.click('summary:has-text("Log lines in view")');
+    await expect.poll(() => page.locator('#timeline-logs bdi').allTextContents()).toEqual(['voted term=4 ']);
+  });
+
   it('executes no text that came from a system', async () => {
     const page = await open('hostile', POISON);
     await page.click('#timeline > summary');

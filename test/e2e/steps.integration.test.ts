@@ -78,6 +78,16 @@ describe.runIf(hasBrowser())('the step viewer', () => {
     expect(errors).toEqual([]);
   });
 
+  it.each([
+    ['the main step', [{ emphasis: 'cited' }, { emphasis: 'main' }, { emphasis: 'cited' }]],
+    ['the last cited step', [{ emphasis: 'cited' }, { emphasis: 'cited' }, { isWitness: true }]],
+    ['the last step of the witness', [{ isWitness: true }, { isWitness: true }, { emphasis: 'related' }]],
+  ])('opens at %s', async (_, marks) => {
+    const steps = marks.map((mark, atMs) => ({ kind: 'log', atMs, lanes: ['n1'], title: 'step', ...mark }));
+    const { text } = await open({ steps, frames: [], addresses: [], omitted: 0 }, WIDTHS[0]);
+    expect(await text('.step-position')).toBe('Step 2 of 3');
+  });
+
   it("shows a program's data and source as text", async () => {
     const step = {
       kind: POISON,
@@ -91,6 +101,7 @@ describe.runIf(hasBrowser())('the step viewer', () => {
     const frames = [{ file: POISON, line: 1, name: POISON, excerpt: { firstLine: 1, lines: [POISON] } }];
     const { page, text } = await open({ steps: [step], frames, addresses: [], omitted: 0 }, WIDTHS[0]);
     expect(await text('.excerpt mark')).toContain(POISON);
+    expect(await page.locator('.excerpt').getAttribute('tabindex')).toBe('0');
     expect(await page.locator('#cause img').count()).toBe(0);
     expect(errors).toEqual([]);
   });

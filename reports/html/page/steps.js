@@ -25,6 +25,8 @@
   function excerptOf({ line, excerpt }) {
     if (excerpt === undefined) return element('p', 'The source is not available.', 'note');
     const block = element('pre', undefined, 'excerpt');
+    // A long line scrolls, which needs the focus on a keyboard.
+    block.tabIndex = 0;
     for (const [i, text] of excerpt.lines.entries()) {
       const number = excerpt.firstLine + i;
       const row = element(number === line ? 'mark' : 'span', `${text}\n`);
@@ -166,7 +168,8 @@
     applyFilters();
   });
   addFolds();
-  const firstWith = (mark) => visibleRows().find((row) => mark in row.dataset);
-  select(firstWith('main') ?? firstWith('witness') ?? visibleRows().at(-1));
+  const lastWith = (mark) => visibleRows().findLast((row) => mark in row.dataset);
+  // A witness starts with harmless operations, and ends with the one that reveals the anomaly.
+  select(lastWith('main') ?? lastWith('cited') ?? lastWith('witness') ?? visibleRows().at(-1));
   if (selected !== null) list.scrollTop = selected.offsetTop - list.clientHeight / 2;
 })();

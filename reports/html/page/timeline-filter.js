@@ -57,6 +57,14 @@
     if (total === 0) list.append(element('li', 'none'));
   }
 
+  /** A line is free text, or the name of an event followed by each key and its value. */
+  function partsOfLine(line) {
+    if (typeof line === 'string') return [['span', line]];
+    return line.map((part, i) =>
+      i === 0 ? ['b', `${part} `] : i % 2 ? ['i', `${part}=`] : ['span', `${part} `],
+    );
+  }
+
   function listLogs() {
     const { at, node, text: lines } = data.logs;
     const { text: words } = wanted();
@@ -64,11 +72,16 @@
     let total = 0;
     at.forEach((us, i) => {
       const isIn = us >= state.from && us <= state.until && (state.node < 0 || node[i] === state.node);
-      if (!isIn || !lines[i].toLowerCase().includes(words)) return;
+      if (!isIn) return;
+      const parts = partsOfLine(lines[i]);
+      const shownText = parts.map(([, part]) => part).join('');
+      if (!shownText.toLowerCase().includes(words)) return;
       total++;
       if (total > LINES_MAX) return;
       const line = element('li', '');
-      line.append(element('time', momentOf(us)), element('b', data.nodes[node[i]]), element('bdi', lines[i]));
+      const content = element('bdi', '');
+      content.append(...parts.map(([tag, part]) => element(tag, part)));
+      line.append(element('time', momentOf(us)), element('b', data.nodes[node[i]]), content);
       logList.append(line);
     });
     cut(logList, total);

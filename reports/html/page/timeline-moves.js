@@ -194,13 +194,18 @@
     if (round !== undefined) look(round.from, round.until);
   });
 
-  document.addEventListener('show-operation', ({ detail }) => {
-    const i = ops.positions.get(detail);
-    if (i === undefined) return;
+  function open() {
     canvas.closest('details').open = true;
     resize();
     canvas.scrollIntoView({ block: 'center' });
     canvas.focus({ preventScroll: true });
+  }
+  Object.assign(timeline, { open, select, showAnomaly });
+
+  document.addEventListener('show-operation', ({ detail }) => {
+    const i = ops.positions.get(detail);
+    if (i === undefined) return;
+    open();
     const at = ops.numbers.has(i)
       ? state.anomaly
       : data.anomalies.findIndex(({ marks }) => marks.includes(detail));

@@ -4,6 +4,7 @@
  */
 import type { RunResult } from '../../../src/index.ts';
 import { momentText } from '../format.ts';
+import type { Span } from './window.ts';
 
 export interface Band {
   readonly fromMs: number;
@@ -66,7 +67,7 @@ export function bandsOf(result: RunResult, endMs: number): Band[] {
  * Assigns each band the first free row, so that overlapping faults stay visible. If there are too many, they
  * share the last row.
  */
-export function stackBands(bands: readonly Band[]): { rows: number[]; rowCount: number } {
+export function stackBands(bands: readonly Span[]): { rows: number[]; rowCount: number } {
   const freeAt: number[] = [];
   const rows = bands.map(({ fromMs, untilMs }) => {
     const free = freeAt.findIndex((end) => end <= fromMs);

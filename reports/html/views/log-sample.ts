@@ -2,6 +2,7 @@
 import type { LogLine } from '../../../src/index.ts';
 import { downsample } from '../downsample.ts';
 import { clip } from '../format.ts';
+import { logFields } from './log-fields.ts';
 import type { Witness } from './witness.ts';
 
 const LINES_MAX = 4000;
@@ -19,6 +20,11 @@ export function sampleLogs(logs: readonly LogLine[], window: Witness['window']):
     logs.filter((line) => !isNear(line)),
     LINES_MAX - near.length,
   );
-  const all = [...near, ...rest].sort((a, b) => a.timeNs - b.timeNs);
-  return all.map((line) => ({ ...line, text: clip(line.text, CHARS_MAX) }));
+  return [...near, ...rest].sort((a, b) => a.timeNs - b.timeNs);
+}
+
+/** Free text, or the name of an event followed by each key and its value. */
+export function packedLine(text: string): string | string[] {
+  const event = logFields(text, CHARS_MAX);
+  return event === null ? clip(text, CHARS_MAX) : [event.name, ...event.fields.flat()];
 }

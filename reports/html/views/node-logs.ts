@@ -1,15 +1,22 @@
 /** What the nodes logged: the last lines of each, and those around the witness. */
 import type { LogLine } from '../../../src/index.ts';
 import { logText, plural } from '../format.ts';
+import { type LogFields, logFields } from './log-fields.ts';
 import type { Witness } from './witness.ts';
 
 const LAST_LINES = 200;
 const NEAR_LINES_MAX = 100;
 const NEAR_MS = 1000;
 const NODES_MAX = 50;
+const FIELDS_CHARS_MAX = 400;
 
 interface Part {
   readonly title: string;
+  readonly lines: readonly ShownLine[];
+}
+
+interface ShownLine extends LogFields {
+  /** The time, and the whole line if it is free text. */
   readonly text: string;
 }
 
@@ -31,10 +38,16 @@ function nodeOf(node: string, lines: readonly LogLine[], witness: Witness | null
   const last = lines.slice(-LAST_LINES);
   const parts: Part[] = [];
   const near = witness?.window ? linesAround(lines, witness.window) : [];
-  if (near.length > 0) parts.push({ title: 'around the witness', text: logText(near) });
+  if (near.length > 0) parts.push({ title: 'around the witness', lines: near.map(shownLine) });
   const title = last.length < lines.length ? `the last ${last.length} lines` : 'all lines';
-  parts.push({ title, text: logText(last) });
+  parts.push({ title, lines: last.map(shownLine) });
   return { node, count: plural(lines.length, 'line'), parts };
+}
+
+function shownLine(line: LogLine): ShownLine {
+  const event = logFields(line.text, FIELDS_CHARS_MAX);
+  if (event === null) return { text: logText([line]), name: '', fields: [] };
+  return { text: logText([{ ...line, text: '' }]), ...event };
 }
 
 function linesAround(lines: readonly LogLine[], window: NonNullable<Witness['window']>): LogLine[] {

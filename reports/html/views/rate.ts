@@ -45,7 +45,7 @@ function highest(steps: readonly RateStep[]): number {
 }
 
 /** The next of 1, 2, 5, 10, 20, … milliseconds. */
-function roundUp(ms: number): number {
+export function roundUp(ms: number): number {
   const decade = 10 ** Math.floor(Math.log10(Math.max(1, ms)));
   return [1, 2, 5, 10].map((digit) => digit * decade).find((step) => step >= ms)!;
 }

@@ -15,7 +15,7 @@ import {
 import { argumentAndResult, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { type Lanes, lanesOf } from './lanes.ts';
-import { sampleLogs } from './log-sample.ts';
+import { packedLine, sampleLogs } from './log-sample.ts';
 import type { Rates } from './rate.ts';
 import { sampleOps } from './sample.ts';
 import type { Witness } from './witness.ts';
@@ -57,7 +57,7 @@ export interface TimelineSource {
 /** Plain data, for JSON. Times are whole microseconds; -1 stands for none. */
 export function timelineOf(source: TimelineSource) {
   const { result, history, bands, endMs } = source;
-  const witnesses = source.witnesses.filter(({ window }) => window !== null).slice(0, ANOMALIES_MAX);
+  const witnesses = datedWitnesses(source.witnesses);
   const marks = witnesses.flatMap(({ rows }) => rows.map((row) => row.index));
   const { chosen, total, weights, classes } = sampleOps(history, {
     marks,
@@ -97,6 +97,11 @@ export function timelineOf(source: TimelineSource) {
     ops: { ...columnsOf(chosen, { history, texts, laneOf: lanes.of }), sampleClass: classes },
     texts: texts.all,
   };
+}
+
+/** The anomalies that the timeline can show. The strip refers to them by their position in this list. */
+export function datedWitnesses(witnesses: readonly Witness[]): Witness[] {
+  return witnesses.filter(({ window }) => window !== null).slice(0, ANOMALIES_MAX);
 }
 
 function toUs(ms: number): number {
@@ -140,7 +145,7 @@ function nodesOf(source: TimelineSource, lanes: Lanes, ops: readonly number[]) {
     logs: {
       at: lines.map(({ timeNs }) => Math.round(timeNs / NS_PER_US)),
       node: lines.map(({ node }) => nodeOf(node)),
-      text: lines.map(({ text }) => text),
+      text: lines.map(({ text }) => packedLine(text)),
     },
   };
 }
