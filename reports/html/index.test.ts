@@ -333,7 +333,6 @@ describe('the first screen', () => {
     expect(page.textOf('.hero .conclusion')).toBe('n2 was <b>cut</b> off.');
     expect(opsOf(page)).toEqual(anomalyOf(smaller).ops);
     expect(opsOf(page)).not.toEqual(anomalyOf(original).ops);
-    expect(page.textOf('#strip b')).toBe('The original run at a glance.');
     expect(page.textOf('details:not([open]) .findings')).toBe('23/30 reruns fail.');
     expect(misnested(page.text)).toBeNull();
   });
@@ -350,6 +349,7 @@ describe('the first screen', () => {
     });
     expect(page.textOf('.side .next h2')).toBe(heading);
     expect(page.textOf('.side')).not.toContain('smaller');
+    expect(page.textOf('#strip b')).toBe('The original run at a glance.');
   });
 
   it('with the explanation of an earlier release, describes its own run', async () => {

@@ -158,15 +158,15 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     const anomalyView = await viewOf(page);
     const endUs = await page.evaluate<number>('faultline.timeline.data.endUs');
     const percents = async () => (await viewOf(page)).map((us) => Math.round((100 * us) / endUs));
-    const drawing = page.locator('#strip a > svg');
+    const drawing = page.locator('#strip .track > svg');
     const { width, height } = (await drawing.boundingBox())!;
     await drawing.click({ position: { x: width / 4, y: height / 2 } });
     expect(await page.locator('#timeline-canvas').isVisible()).toBe(true);
     expect(await percents()).toEqual([20, 30]);
-    await page.locator('#strip a').press('Enter');
+    await page.locator('#strip [role=slider]').press('Enter');
     expect(await viewOf(page)).toEqual(anomalyView);
     for (const key of ['End', ...Array(5).fill('ArrowLeft'), 'Enter'])
-      await page.locator('#strip a').press(key);
+      await page.locator('#strip [role=slider]').press(key);
     expect(await percents()).toEqual([85, 95]);
     await page.locator('#strip .pin path').click();
     expect(await viewOf(page)).toEqual(anomalyView);

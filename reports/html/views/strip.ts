@@ -3,7 +3,7 @@
  * of the run, so that the strip fits any width and its text keeps its size.
  */
 import type { NodeSpan } from '../../../src/index.ts';
-import { countText, momentText, periodText, plainText, plural } from '../format.ts';
+import { countText, momentText, periodText, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { OUTCOMES } from './latency.ts';
 import { type Rates, roundUp } from './rate.ts';
@@ -55,11 +55,7 @@ export function stripView({ bands, nodeSpans, rates, witnesses, endMs }: StripSo
     });
   const axisTop = top + RATE_HEIGHT;
   return {
-    summary: [
-      momentText(endMs),
-      plural(bands.length, 'fault'),
-      ...pins.slice(0, 1).map(({ title }) => title),
-    ].join(', '),
+    summary: [momentText(endMs), ...pins.slice(0, 1).map(({ title }) => title)].join(', '),
     // The leading anomaly is drawn last, so that no other pin covers it.
     pins: pins.toReversed(),
     lanes,
