@@ -139,6 +139,15 @@ describe('the page of an invalid run', () => {
     });
   });
 
+  it('has a strip with the faults, the rate and the anomaly, outside the collapsed sections', () => {
+    const titles = (selector: string) => page.all(`#strip ${selector} title`).map((each) => each.textContent);
+    expect(page.all('details #strip')).toEqual([]);
+    expect(page.textOf('#strip b')).toBe('The run at a glance.');
+    expect(titles('[data-lane=faults]')).toEqual(page.data.bands.map(({ title }) => title));
+    expect(titles('.pin')).toEqual([expect.stringContaining(page.data.anomalies[0]!.headline)]);
+    expect(page.all('#strip path.ok')).toHaveLength(1);
+  });
+
   it('has the logs of every node, those around the witness first', () => {
     expect(page.all('#logs details')).toHaveLength(5);
     expect(
@@ -172,6 +181,7 @@ describe('the page of other runs', () => {
     expect(page.all('.lead .checks li')).toHaveLength(3);
     expect(page.all('.witness')).toHaveLength(0);
     expect(page.data.anomalies).toEqual([]);
+    expect([page.all('#strip').length, page.all('#strip .pin').length]).toEqual([1, 0]);
     expect(misnested(page.text)).toBeNull();
   });
 
@@ -244,6 +254,18 @@ describe('untrusted values', () => {
     expect(page.textOf('#logs pre')).toContain(POISON);
     expect(page.textOf('.lead code')).toContain('<img src=x');
     expect(page.data.texts.some((text) => text.includes('</script>'))).toBe(true);
+  });
+
+  it('stay text in the fields of a log line, and in the strip', async () => {
+    const texts = [`became-leader ${JSON.stringify({ [POISON.slice(0, 40)]: POISON })}`, POISON, '<img> {}'];
+    const logs = texts.map((text) => ({ node: POISON, timeNs: 1e9, text }));
+    const page = await openPage({ ...sampleRun({ valid: true, opCount: 20 }), logs });
+    expect(page.all('img')).toEqual([]);
+    expect(misnested(page.text)).toBeNull();
+    expect(page.all('#logs pre b').map(({ textContent }) => textContent)).toEqual(['became-leader', '<img>']);
+    expect(page.textOf('#logs pre i')).toBe(`${POISON.slice(0, 40)}=`);
+    expect(page.textOf('#logs pre').split('\n')[1]).toBe(`    1.000000 s  ${POISON}`);
+    expect(page.textOf('[data-lane=leaders] title')).toContain(POISON);
   });
 
   it('stay text in the cause too', async () => {
@@ -327,6 +349,7 @@ describe('the first screen', () => {
     });
     expect(page.textOf('.side .next h2')).toBe(heading);
     expect(page.textOf('.side')).not.toContain('smaller');
+    expect(page.textOf('#strip b')).toBe('The original run at a glance.');
   });
 
   it('says what the clients saw, and how that differs from what was expected, before the rest', async () => {
