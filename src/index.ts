@@ -506,6 +506,7 @@ export {
   type CellOutcome,
   cellsWithOwnRun,
   type GoneFailure,
+  groupedByBug,
   isNews,
   matrixOf,
   ownCells,
@@ -530,6 +531,7 @@ export {
   greenText,
   historySentences,
   rerunCommand,
+  wayHeading,
 } from './views/suite-failure.ts';
 export type { NightStatus, SuiteHistory } from './views/suite-history.ts';
 export {

@@ -99,6 +99,7 @@ async function render(input: ReportInput): Promise<string> {
     resourcesYaml: input.resourcesYaml ?? null,
     provenance: provenanceFacts(result),
     logs: nodeLogsOf(logs, witness),
+    suite: input.suite ? { ...input.suite, date: input.suite.startedAt.slice(0, 10) } : null,
   };
   return pageOf(view, timeline);
 }

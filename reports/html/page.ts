@@ -31,6 +31,7 @@ const FILES: PageFiles = {
     'templates/checks.hbs',
     'templates/logs.hbs',
     'templates/facts.hbs',
+    'templates/suite-links.hbs',
   ],
   styles: [
     'page/base.css',
@@ -42,6 +43,7 @@ const FILES: PageFiles = {
     'page/charts.css',
     'page/lamport.css',
     'page/steps.css',
+    'page/suite-links.css',
   ],
   scripts: [
     'page/page.js',

@@ -29,7 +29,7 @@ import type { Context, Position, RunTracker } from './context.ts';
 import { runFaultTime } from './coverage/fault-time.ts';
 import { replayOf } from './determinism-check.ts';
 import { learningReports } from './learning.ts';
-import { renderReport } from './report.ts';
+import { renderReport, withSuite } from './report.ts';
 import { RunRecorder } from './run-recorder.ts';
 import { resultOf } from './run-result.ts';
 import { seedResultOf } from './seeds/seed.ts';
@@ -231,7 +231,7 @@ async function record(
   if (!report || !isStored) return { ...recorded, report: null };
   tracker.phase('rendering the report');
   try {
-    const { fileName, text } = await renderReport({ ...readRun(writer.dir), result }, catalog);
+    const { fileName, text } = await renderReport(withSuite({ ...readRun(writer.dir), result }), catalog);
     return { ...recorded, report: writer.file(fileName, text) };
   } catch (thrown) {
     // No reason to withhold the verdict: `faultline report` can render it later.

@@ -10,6 +10,7 @@ import { createDirectory } from '../store/create-directory.ts';
 import { readExplainedRun } from '../store/explained-run.ts';
 import { guarded } from '../store/file-errors.ts';
 import { checkOutput, outputError } from '../store/output-file.ts';
+import { suiteLinksOf } from '../store/suite-links.ts';
 import { displayPath } from '../text/format.ts';
 import { withKnownCauseFirst } from '../views/best-cause.ts';
 import type { ReportInput } from '../views/report.ts';
@@ -47,10 +48,16 @@ export async function writeReport(
   out?: string,
 ): Promise<string> {
   if (out !== undefined) checkOutput(out, 'report');
-  const { fileName, text } = await renderReport(input, catalog);
+  const { fileName, text } = await renderReport(out === undefined ? withSuite(input) : input, catalog);
   if (out === undefined) return writeContained(input.dir, fileName, text);
   guarded({ verb: 'write', path: out }, () => writeFileSync(out, text));
   return out;
+}
+
+/** The links to a suite are relative, so they suit only a report in the run's directory. */
+export function withSuite(input: ReportInput & { readonly dir: string }): ReportInput {
+  const suite = suiteLinksOf(input.dir);
+  return suite === undefined ? input : { ...input, suite };
 }
 
 export async function reportHeadline(input: ReportInput, catalog: Catalog): Promise<string | null> {

@@ -10,7 +10,7 @@ import type { SitePage } from '../views/site.ts';
 import { jsonOf, type Render } from './router.ts';
 import { groupsOf, previousOf } from './scenario-groups.ts';
 import type { Site } from './site.ts';
-import { latestSuites, SUITES } from './suites.ts';
+import { isSuite, publishedFiles, SUITES } from './suite-directories.ts';
 
 /** The names that the export itself writes into each run's directory. */
 const PAGE_NAMES = /^(index|previous)\.(html|json)/;
@@ -57,10 +57,11 @@ export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
       });
     }
   }
-  const { runsDir } = site.index;
-  for (const suite of latestSuites(runsDir)) {
-    const name = path.join(SUITES, suite.directory);
-    copyFiles(path.join(runsDir, name), directory, name);
+  // The run list links to the reports in the suite that owns the runs, even if a later suite hides that one.
+  const own = site.locationOf([]).suite;
+  for (const name of new Set([...site.suites().map((each) => each.directory), own])) {
+    const suite = name === undefined ? undefined : site.suiteDirectory(name);
+    if (suite) copyFiles(suite.dir, directory, path.join(SUITES, suite.name), publishedFiles(suite));
   }
   for (const { id } of groupsOf(runs)) await exportPage(request, ['scenarios', id]);
   await exportPage(request, ['scenarios']);
@@ -70,8 +71,8 @@ export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
 }
 
 /** Before anything is written. Every other page has a name that is derived from a run. */
-function checkDestination({ site: { index }, directory }: SiteExport): void {
-  const { runsDir } = index;
+function checkDestination({ site, directory }: SiteExport): void {
+  const { runsDir } = site.index;
   const isStore =
     isSameFile(runsDir, path.join(directory, 'runs')) ||
     isSameFile(path.join(runsDir, SUITES), path.join(directory, SUITES));
@@ -80,6 +81,8 @@ function checkDestination({ site: { index }, directory }: SiteExport): void {
       directory,
       `the site's copies would replace the originals in ${runsDir}; name another path`,
     );
+  if (isSuite(directory))
+    throw outputError(directory, 'the site would replace the page of the suite in it; name another path');
   for (const name of ['index', 'scenarios']) {
     checkOutput(path.join(directory, `${name}.html`), 'report');
     checkOutput(path.join(directory, `${name}.json`), 'page-data');
@@ -93,7 +96,6 @@ async function exportPage(request: SiteExport, parts: readonly string[]): Promis
 }
 
 async function writePage({ site, directory, render }: SiteExport, parts: readonly string[], page: SitePage) {
-  const location = { root: '../'.repeat(parts.length - 1), isStatic: true, runsDir: site.index.runsDir };
-  writeContained(directory, `${parts.join('/')}.html`, await render(page, location));
+  writeContained(directory, `${parts.join('/')}.html`, await render(page, site.locationOf(parts)));
   writeContained(directory, `${parts.join('/')}.json`, jsonOf(page));
 }

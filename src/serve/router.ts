@@ -11,7 +11,7 @@ import type { PageLocation, SitePage } from '../views/site.ts';
 import { archiveOf } from './archive.ts';
 import { fileIn } from './run-files.ts';
 import type { Site } from './site.ts';
-import { SUITES, suiteDirectory } from './suites.ts';
+import { publishedFile, SUITES } from './suite-directories.ts';
 
 /** Raised when a change could break a reader of the JSON. */
 export const SITE_VERSION = 1;
@@ -80,19 +80,15 @@ export class Router {
     if (parts.at(-1)?.endsWith('.json')) {
       return { status, headers: { 'content-type': TYPES['.json']! }, body: jsonOf(page) };
     }
-    const location = {
-      root: '../'.repeat(Math.max(0, parts.length - 1)),
-      isStatic: false,
-      runsDir: this.#site.index.runsDir,
-    };
+    const location = this.#site.locationOf(parts);
     return { status, headers: { 'content-type': TYPES['.html']! }, body: await this.#render(page, location) };
   }
 
   /** `runs/NAME.zip`, or a file of a run or of a suite run. */
   async #storedFile([top, name = '', ...file]: readonly string[]): Promise<Reply | null> {
     if (top === SUITES) {
-      const suite = suiteDirectory(this.#site.index.runsDir, name);
-      const found = suite === null ? null : fileIn(suite, file);
+      const suite = this.#site.suiteDirectory(name);
+      const found = suite === undefined ? null : publishedFile(suite, file);
       return found === null ? null : fileReply(found);
     }
     if (top !== 'runs') return null;

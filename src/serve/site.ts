@@ -10,13 +10,14 @@ import { isMissing } from '../store/file-errors.ts';
 import { FILES, LATEST } from '../store/run-directory.ts';
 import { readResult, readScenario } from '../store/stored-run.ts';
 import type { RunProgress, RunSummary } from '../views/run-summary.ts';
-import type { SitePage } from '../views/site.ts';
+import type { PageLocation, SitePage, SuiteSummary } from '../views/site.ts';
 import { comparisonOf, type Side } from './comparison.ts';
 import { LiveRun } from './live-run.ts';
 import { filesOf } from './run-files.ts';
 import type { RunIndex } from './run-index.ts';
 import { alarmOf, groupOf, groupsOf, previousOf, worstFirst } from './scenario-groups.ts';
 import { facetsOf, selectRuns } from './selection.ts';
+import { ownSuite, type SuiteDirectory, suiteDirectories } from './suite-directories.ts';
 import { latestSuites } from './suites.ts';
 
 const PAGE_RUNS = 100;
@@ -27,18 +28,37 @@ export interface SiteOptions {
   readonly nemeses: (names: readonly string[]) => Promise<readonly FaultSource[]>;
   /** For a static export: one page lists all runs and filters in the browser. */
   readonly isStatic?: boolean;
+  /** The suites directly in this directory are shown too. */
+  readonly searchedDir?: string | undefined;
 }
 
 export class Site {
   readonly index: RunIndex;
   readonly #nemeses: SiteOptions['nemeses'];
   readonly #isStatic: boolean;
+  readonly #searchedDir: string | undefined;
   readonly #live = new Map<string, LiveRun>();
 
-  constructor({ index, nemeses, isStatic = false }: SiteOptions) {
+  constructor({ index, nemeses, isStatic = false, searchedDir }: SiteOptions) {
     this.index = index;
     this.#nemeses = nemeses;
     this.#isStatic = isStatic;
+    this.#searchedDir = searchedDir;
+  }
+
+  suites(): SuiteSummary[] {
+    return latestSuites(this.index.runsDir, this.#searchedDir);
+  }
+
+  /** By the name in its URL. */
+  suiteDirectory(name: string): SuiteDirectory | undefined {
+    return suiteDirectories(this.index.runsDir, this.#searchedDir).find((each) => each.name === name);
+  }
+
+  locationOf(parts: readonly string[]): PageLocation {
+    const { runsDir } = this.index;
+    const root = '../'.repeat(Math.max(0, parts.length - 1));
+    return { root, isStatic: this.#isStatic, runsDir, suite: ownSuite(runsDir)?.name };
   }
 
   /** Null if there is no such page. A damaged run yields an error page that names the file. */
@@ -92,7 +112,7 @@ export class Site {
       selection,
       alarm: alarmOf(all, runs),
       running: all.filter(({ isRunning }) => isRunning),
-      suites: latestSuites(this.index.runsDir),
+      suites: this.suites(),
       ...(this.#isStatic ? { facets: all.map(facetsOf) } : {}),
     };
   }

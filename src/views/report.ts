@@ -27,6 +27,18 @@ export interface ReportInput {
   readonly conclusion?: readonly string[];
   /** The messages around the first anomaly, if the run has recorded them. */
   readonly messages?: LamportDiagram;
+  /** Set if a suite has stored the run, and the report is written into the run's directory. */
+  readonly suite?: SuiteLinks;
+}
+
+/** The place of a run in its suite. Each `href` is relative to the run's directory. */
+export interface SuiteLinks {
+  readonly name: string;
+  readonly startedAt: string;
+  readonly href: string;
+  /** Which of several failures the run shows, from 1. */
+  readonly position?: { readonly number: number; readonly count: number };
+  readonly next?: { readonly title: string; readonly href: string };
 }
 
 /** What a report needs of the shrunk run, or of a failing rerun. */

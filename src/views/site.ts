@@ -92,8 +92,12 @@ export interface RunFile {
 
 /** The latest run of a suite; unknown if it has not finished. */
 export interface SuiteSummary extends Pick<SuiteOutcome, 'name' | 'startedAt' | 'valid'> {
-  /** Its directory in `runs/suites`. */
+  /** The name of its directory, which is also that in its URL. */
   readonly directory: string;
+  /** The path of the report of its first failure, relative to its directory. */
+  readonly report?: string;
+  /** The name of the latest run that its failures refer to. */
+  readonly latestRun?: string;
   readonly failures: readonly Pick<
     SuiteFailure,
     | 'subject'
@@ -105,6 +109,7 @@ export interface SuiteSummary extends Pick<SuiteOutcome, 'name' | 'startedAt' | 
     | 'isRelapse'
     | 'mayBeAnotherBug'
     | 'acknowledged'
+    | 'sameAs'
   >[];
 }
 
@@ -144,6 +149,8 @@ export interface PageLocation {
   readonly isStatic: boolean;
   /** The runs directory, for display. */
   readonly runsDir: string;
+  /** Set if the runs are those of a suite: the name of its directory. */
+  readonly suite?: string | undefined;
 }
 
 /** The default export of a file in `reports/sites/`. */

@@ -1,6 +1,6 @@
 /** What the page, the console, the Markdown summary and `serve` all say about a suite's failure. */
 import { quoted } from '../core/escaping/shell-word.ts';
-import { isNews, type SuiteFailure, type SuiteOutcome, trackedIn } from './suite.ts';
+import { isNews, type ShrunkFailure, type SuiteFailure, type SuiteOutcome, trackedIn } from './suite.ts';
 import type { FailureNeeds, Frequency, SuiteNight } from './suite-history.ts';
 import { cellName, earlierNightName, nightName, withShortCommits } from './suite-names.ts';
 
@@ -41,6 +41,7 @@ const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
 );
 
 type Reported = { readonly reason: string; readonly checker?: string | undefined };
+type Reports = Pick<SuiteFailure, 'report'> & { readonly shrunk: Pick<ShrunkFailure, 'report'> | null };
 type Described = Reported & Pick<SuiteFailure, 'type' | 'headline' | 'conclusion'>;
 
 /** The headline of its report, unless that only repeats the anomaly's type and the message is short. */
@@ -70,7 +71,7 @@ function asHeading(text: string): string {
 }
 
 /** The report of the run that the conclusion describes. */
-export function mainReport({ shrunk, report }: SuiteFailure): string | null {
+export function mainReport({ shrunk, report }: Reports): string | null {
   return shrunk?.report ?? report;
 }
 
@@ -89,6 +90,23 @@ export function failureLabel(failure: SuiteFailure, outcome: SuiteOutcome): stri
   if (wronglyFixedIn !== undefined)
     return `wrongly called fixed on ${earlierNightName(wronglyFixedIn, outcome)}, open since ${since}`;
   return isNews(failure) ? `open since ${since}, now in another test case too` : `since ${since}`;
+}
+
+/**
+ * The heading of one of a bug's ways: `Way 2 of 2: with a power failure`. It has the label of the way if
+ * that is not the bug's. Null if the bug has no other way.
+ */
+export function wayHeading(
+  way: SuiteFailure,
+  ways: readonly SuiteFailure[],
+  outcome: SuiteOutcome,
+): string | null {
+  if (ways.length === 1) return null;
+  const { needs } = way;
+  const faults = needs?.faults.length ? `with ${faultNouns(needs.faults)}` : 'without a fault';
+  const label = failureLabel(way, outcome);
+  const age = label === failureLabel(ways[0]!, outcome) ? '' : ` (${label})`;
+  return `Way ${ways.indexOf(way) + 1} of ${ways.length}: ${needs ? faults : 'not shrunk completely'}${age}`;
 }
 
 /** The names of the cells that have it. Those to which a known failure has spread are marked. */

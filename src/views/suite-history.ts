@@ -41,6 +41,7 @@ export interface TrackedFailure {
   readonly assertion?: string;
   /** As in `SuiteFailure`. */
   readonly headline?: string;
+  readonly mechanism?: string;
   /** Null if it was never shrunk completely. */
   readonly needs: FailureNeeds | null;
   /** The cells in which it has occurred since it was last new. */

@@ -119,6 +119,10 @@ export interface SuiteFailure {
   readonly headline?: string;
   /** At most three sentences that tell what happened in the shrunk run, or else in the first run. */
   readonly conclusion?: readonly string[];
+  /** A digest of the diagnosis of its shrunk run, without the faults. Omitted if there is no diagnosis. */
+  readonly mechanism?: string;
+  /** The `id` of an earlier entry with the same bug. This entry is another way to reproduce that one. */
+  readonly sameAs?: string;
   /** The command that reproduces the first run with this failure. */
   readonly reproduce: string;
   /** The `id` of each cell in which a seed found it. Empty if only its retry did. */
@@ -174,6 +178,15 @@ export function isNews({ isNew, wronglyFixedIn, newCells = [], acknowledged = nu
   return acknowledged === null && (isNew || wronglyFixedIn !== undefined || newCells.length > 0);
 }
 
+/** One list for each bug, with the ways to reproduce it. The first way stands for the bug. */
+export function groupedByBug<T extends Pick<SuiteFailure, 'id' | 'sameAs'>>(
+  failures: readonly T[],
+): [T, ...T[]][] {
+  return failures
+    .filter(({ sameAs }) => sameAs === undefined)
+    .map((first) => [first, ...failures.filter(({ sameAs }) => sameAs === first.id)]);
+}
+
 /** The cells that are not valid, unless a failure already shows their run. */
 export function cellsWithOwnRun({ cells, failures }: SuiteOutcome): CellOutcome[] {
   const isShown = (cell: CellOutcome) =>
@@ -199,6 +212,8 @@ export interface SuiteError {
 export interface GoneFailure {
   readonly id: string;
   readonly subject: string;
+  /** As in `SuiteFailure`. */
+  readonly sameAs?: string;
   /** The title under which it was shown. Outcomes of earlier versions do not have it. */
   readonly title?: string;
   /** The checker that found it. Outcomes of earlier versions do not have it. */

@@ -4,7 +4,10 @@ import { HANG } from '../../core/hang-error.ts';
 import { type Failure, isSameFailure, type Reproduction } from '../../core/reproduction.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { conclusionOfRun } from '../../rca/conclusion/conclusion.ts';
+import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
+import { isDecisive } from '../../rca/copies/conclusion.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import { sizeOf, sizeText } from '../../text/shrink.ts';
@@ -13,19 +16,20 @@ import type { Shrinking } from '../../views/shrinking.ts';
 import type { Context } from '../context.ts';
 import { preliminaryCause } from '../explain/anomaly-cause.ts';
 import { withFinding } from '../explain/followed-replay.ts';
-import { type ObservedReplay, observe } from '../explain/observed-replay.ts';
+import { type ObservedReplay, observe, unshrunkRun } from '../explain/observed-replay.ts';
 import { causeOfStored } from '../explain/original-run.ts';
 import { causeOfReplay } from '../explain/replay-cause.ts';
 import { storeCause } from '../explain/stored-cause.ts';
 import { reportHeadline } from '../report.ts';
 import { pluginsOf } from '../shrink.ts';
 import { TimeBudget } from '../time-budget.ts';
+import { mechanismOf } from './mechanism.ts';
 import type { Finding } from './triage.ts';
 
 /** A run that was hardly shrunk may be slow to replay with all of its steps recorded. */
 const REPLAY_MS_MAX = 30_000;
 
-type Description = Pick<Finding, 'headline' | 'conclusion'>;
+type Description = Pick<Finding, 'headline' | 'conclusion' | 'mechanism'>;
 type Shrunk = Pick<Shrinking, 'smallest' | 'isMinimal'>;
 
 /**
@@ -41,12 +45,14 @@ export async function descriptionOf(
     const stored = readRun(dir);
     const { result } = stored;
     if (!result || anomaliesLike(failure, result.results).length === 0) return {};
-    const cause = (shrunk && (await replayedCause(shrunk, context))) ?? lesserCause(stored, failure);
+    const replayed = shrunk && (await replayedCause(shrunk, context));
+    const cause = replayed?.cause ?? lesserCause(stored, failure);
     if (cause !== undefined) await storeCause(stored, cause, context);
     const input = { ...stored, result, ...(cause && { cause }) };
     const headline = await reportHeadline(input, context.catalog);
     return {
       ...(headline && { headline }),
+      ...(replayed?.mechanism && { mechanism: replayed.mechanism }),
       conclusion: (cause ?? preliminaryCause(input))?.conclusion ?? conclusionOfRun(input),
     };
   } catch (thrown) {
@@ -56,7 +62,10 @@ export async function descriptionOf(
   }
 }
 
-async function replayedCause(shrunk: Shrunk, context: Context): Promise<Cause | undefined> {
+async function replayedCause(
+  shrunk: Shrunk,
+  context: Context,
+): Promise<{ cause: Cause; mechanism: string | undefined } | undefined> {
   const { smallest } = shrunk;
   const { catalog } = context;
   // The replay of a hang would spin for seconds.
@@ -70,12 +79,23 @@ async function replayedCause(shrunk: Shrunk, context: Context): Promise<Cause | 
   if (recorded?.anomaly === undefined) return undefined;
   const replay = await withFinding(recorded, smallest, record);
   const { pairs } = await pluginsOf(smallest, catalog);
-  return {
+  const cause = {
     ...(await causeOfReplay({ ...shrunk, pairs }, replay, NOT_MEASURED, catalog)),
     summary: `A suite shrank this run to ${sizeText(sizeOf(smallest, pairs))}.`,
     findings: [],
     curve: [],
   };
+  return { cause, mechanism: mechanismOfReplay(replay, shrunk) };
+}
+
+function mechanismOfReplay(replay: ObservedReplay, { smallest, isMinimal }: Shrunk): string | undefined {
+  const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
+  const nodes = nodesOfScenario(smallest.scenario);
+  const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
+  const diagnosis = anomaly && diagnose({ ...facts, anomaly, unshrunk: unshrunkRun(replay), isShrunk: true });
+  // The copies of a value overrule the calls, and name no code that would tell two bugs apart.
+  if (diagnosis === undefined || isDecisive(replay.finding, diagnosis)) return undefined;
+  return mechanismOf(diagnosis, diagnosis.operation && history.op(diagnosis.operation.index));
 }
 
 /** By itself a report opens with the leading anomaly, so only another one needs a stored cause. */

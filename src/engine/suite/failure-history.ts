@@ -142,11 +142,13 @@ export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): Track
   const kept = isOutdated ? null : open?.run;
   const isUntested = origin?.isUntested ?? true;
   const headline = findings[0]!.headline ?? open?.headline;
+  const mechanism = findings[0]!.mechanism ?? open?.mechanism;
   const resemblesFixedIn = occurrence.resemblesFixedIn ?? open?.resemblesFixedIn;
   const isRelapse = before !== undefined && open === undefined && resemblesFixedIn === undefined;
   return {
     ...identity,
     ...(headline !== undefined && { headline }),
+    ...(mechanism !== undefined && { mechanism }),
     ...(resemblesFixedIn !== undefined && { resemblesFixedIn }),
     firstSeen: before?.firstSeen ?? night,
     lastSeen: night,

@@ -54,6 +54,7 @@ import {
   withExactSignatures,
   withLapse,
 } from './known.ts';
+import { isSameBug, withSameAs } from './mechanism.ts';
 import { propertiesOf } from './properties.ts';
 import type { FailureRecord } from './suite-store.ts';
 import type { Finding } from './triage.ts';
@@ -108,6 +109,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   const remembered = bounded([...tracked, ...absent.flatMap(({ next }) => next ?? [])]).map((each) =>
     withLapse(each, written),
   );
+  const earlierById = new Map(earlier.map((each) => [each.id, each]));
   const retried = findings.filter(({ place }) => place === null);
   const { counts, faults, ownMs } = totalsOf(results);
   const { slowestRecovery } = mergedRecoveryNotes(cells);
@@ -133,7 +135,11 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
       errors.length > 0 ? 'unknown' : true,
     ]),
     cells,
-    failures: failures.toSorted((a, b) => rank(a) - rank(b)),
+    // An acknowledgement covers one signature, and must not seem to cover another.
+    failures: withSameAs(
+      failures.toSorted((a, b) => rank(a) - rank(b)),
+      (a, b) => isSameBug(a, b) && (a.acknowledged === null) === (b.acknowledged === null),
+    ),
     troubles: [...errors, ...all.filter(isError).map(errorOf)],
     ...warningFields([
       ...warningsOf(stored, verdicts, remembered),
@@ -143,7 +149,10 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     ]),
     ...(slowestRecovery && { slowestRecovery }),
     previous: previous?.night ?? null,
-    gone: absent.flatMap(({ gone }) => gone ?? []),
+    gone: withSameAs(
+      absent.flatMap(({ gone }) => gone ?? []),
+      (a, b) => a.wasTested === b.wasTested && isSameBug(earlierById.get(a.id)!, earlierById.get(b.id)!),
+    ),
     changes: changesOf(cells),
     totals: {
       seeds: all.length,
@@ -225,7 +234,7 @@ function failureOf(
 ): SuiteFailure {
   const { findings, before, wronglyFixedIn, resemblesFixedIn } = occurrence;
   const { id, subject, signature, needs, since, lastGreen, lastPassed } = tracked;
-  const { reason, headline, conclusion, report, shrunk } = findings[0]!;
+  const { reason, headline, conclusion, mechanism, report, shrunk } = findings[0]!;
   const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
   const legacyNote = legacySignatureNote(findings[0]!, stored.head.acknowledged ?? []);
   const ownNote = [...new Set([findings[0]!.note, ...notes, legacyNote])].filter(Boolean).join('; ');
@@ -237,6 +246,7 @@ function failureOf(
     ...{ id, signature, subject, ...identityOf(tracked), needs, reason },
     ...(headline !== undefined && { headline }),
     ...(conclusion !== undefined && { conclusion }),
+    ...(mechanism !== undefined && { mechanism }),
     ...{ reproduce: commandOf(findings[0]!, stored), cells, report, shrunk, note, since },
     isNew: !isOpen(before),
     isRelapse: before !== undefined && before.fixedIn !== null,

@@ -57,6 +57,7 @@ const failure = {
   ...ANOMALY_IDENTITY,
   headline: v.optional(string),
   conclusion: v.optional(strings),
+  mechanism: v.optional(string),
   reproduce: string,
   report: v.nullable(relativePath),
   shrunk: v.nullable(
@@ -92,6 +93,7 @@ const history = v.object({
       ...{ firstSeen: night, lastSeen: night, since: string, fixedIn: v.nullable(night), relapses: count },
       ...ANOMALY_IDENTITY,
       headline: v.optional(string),
+      mechanism: v.optional(string),
       resemblesFixedIn: v.optional(night),
       lapsedReason: v.optional(string),
       sinceFix: v.optional(v.object({ nights: count, seeds: count })),

@@ -6,7 +6,7 @@ import type { StoredFailingRun } from '../../views/suite-history.ts';
 import type { Identified } from './failure-kind.ts';
 
 /** An investigated run. Paths are relative to the suite directory. */
-export interface Finding extends Identified, Pick<SuiteFailure, 'headline' | 'conclusion'> {
+export interface Finding extends Identified, Pick<SuiteFailure, 'headline' | 'conclusion' | 'mechanism'> {
   /** The index of its seed in the cell; null if the retry of an earlier failure found it. */
   readonly place: number | null;
   readonly reproduce: string;

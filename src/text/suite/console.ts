@@ -6,6 +6,7 @@ import { failoverText, mergedFailoverNotes } from '../../core/failover/summary.t
 import {
   type CellOutcome,
   cellsWithOwnRun,
+  groupedByBug,
   ownCells,
   type SuiteFailure,
   type SuiteOutcome,
@@ -20,6 +21,7 @@ import {
   greenText,
   historySentences,
   mainReport,
+  wayHeading,
 } from '../../views/suite-failure.ts';
 import { cellName, namedMatrixOf, seedCount } from '../../views/suite-names.ts';
 import { displayPath, grouped, labelled, plural } from '../format.ts';
@@ -58,13 +60,13 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     `${paint.verdict(qualifiedVerdict(valid, cells), valid)}  ${headlineOf(outcome)}`,
     sumOf(outcome),
     ...warnings.map((warning) => `  warning: ${warning}`),
-    ...failures.flatMap((failure) => failureLines(failure, { outcome, dir, page }, paint)),
+    ...groupedByBug(failures).flatMap((ways) => bugLines(ways, { outcome, dir, page }, paint)),
     ...turnedRed.flatMap((cell) => ['', ...cellLines(cell)]),
     ...(gone.length + errors.length + changes.length + unknown.length === 0 ? [] : ['']),
-    ...gone.flatMap((each) => [
-      `${mark(each.wasTested || 'unknown', paint)} ${each.wasTested ? 'fixed' : UNDECIDED}: ` +
-        goneText(each, outcome),
-      `  ${each.evidence ?? ''}`,
+    ...groupedByBug(gone).flatMap((ways) => [
+      `${mark(ways[0].wasTested || 'unknown', paint)} ${ways[0].wasTested ? 'fixed' : UNDECIDED}: ` +
+        goneText(ways[0], outcome),
+      ...ways.map(({ evidence = '' }) => `  ${evidence}`),
     ]),
     ...errors
       .slice(0, ERRORS_MAX)
@@ -114,16 +116,26 @@ function pathIn(dir: string, name: string): string {
   return quoted(displayPath(path.join(dir, name)));
 }
 
-function failureLines(failure: SuiteFailure, suite: StoredSuite, paint: Painter): string[] {
+function bugLines(ways: readonly SuiteFailure[], suite: StoredSuite, paint: Painter): string[] {
+  const failure = ways[0]!;
+  return [
+    '',
+    `${mark(false, paint)} ${failureTitle(failure)} (${failureLabel(failure, suite.outcome)})`,
+    ...failureSentences(failure).map((sentence) => `  ${sentence}`),
+    ...ways.flatMap((way) => {
+      const heading = wayHeading(way, ways, suite.outcome);
+      return [...(heading === null ? [] : ['', `  ${heading}`]), ...wayLines(way, suite)];
+    }),
+  ];
+}
+
+function wayLines(failure: SuiteFailure, suite: StoredSuite): string[] {
   const { outcome, dir } = suite;
   const { reproduce, shrunk, note, acknowledged, signature, needs } = failure;
   const report = mainReport(failure);
   const field = (label: string, ...texts: (string | null | undefined)[]): string[] =>
     texts.flatMap((text) => text || []).map((text, i) => labelled(i === 0 ? `  ${label}` : '', text));
   return [
-    '',
-    `${mark(false, paint)} ${failureTitle(failure)} (${failureLabel(failure, outcome)})`,
-    ...failureSentences(failure).map((sentence) => `  ${sentence}`),
     ...field('accepted', acknowledged),
     ...field('found in', ...foundIn(failure)),
     ...field('history', ...historySentences(failure.id, outcome), greenText(failure)),

@@ -5,6 +5,7 @@ import { warningsBesideSlowRecovery } from '../../views/run-warnings.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
+  groupedByBug,
   isNews,
   ownCells,
   type SuiteFailure,
@@ -16,6 +17,7 @@ import {
   foundIn,
   greenText,
   mainReport,
+  wayHeading,
 } from '../../views/suite-failure.ts';
 import type { SuiteHistory } from '../../views/suite-history.ts';
 import {
@@ -45,9 +47,9 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
   const { failures, gone, troubles, changes, valid, history } = outcome;
   const ownRuns = cellsWithOwnRun(outcome);
   const goneLines = (isFixed: boolean) =>
-    gone
-      .filter(({ wasTested }) => wasTested === isFixed)
-      .map((each) => `${goneText(each, outcome)} (${each.evidence})`);
+    groupedByBug(gone)
+      .filter(([{ wasTested }]) => wasTested === isFixed)
+      .map((ways) => `${goneText(ways[0], outcome)} (${ways.map(({ evidence }) => evidence).join('; ')})`);
   const parts = [
     `### ${markOf({ valid })} ${qualifiedVerdict(valid, ownCells(outcome))}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
@@ -58,9 +60,10 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
     ),
     ...section('Bounds that were kept', keptBoundLines(ownCells(outcome))),
     ...section('Failovers', cellFailoverLines(ownCells(outcome))),
-    ...listed(failures, (failure) => [
-      `#### ${headingOf(failure)}: ${inert(titleOf(failure))}`,
-      ...details(failure, outcome),
+    ...listed(groupedByBug(failures), (ways) => [
+      `#### ${headingOf(ways[0])}: ${inert(titleOf(ways[0]))}`,
+      ...opening(ways[0]),
+      ...ways.flatMap((way) => [...wayLine(way, ways, outcome), ...details(way, outcome)]),
     ]),
     ...cellSection(
       'Other invalid test cases',
@@ -144,10 +147,14 @@ function opening(failure: SuiteFailure): string[] {
   return sentences.length === 0 ? [] : [sentences.map(inert).join(' ')];
 }
 
+function wayLine(way: SuiteFailure, ways: readonly SuiteFailure[], outcome: SuiteOutcome): string[] {
+  const heading = wayHeading(way, ways, outcome);
+  return heading === null ? [] : [`**${inert(heading)}**`];
+}
+
 function details(failure: SuiteFailure, outcome: SuiteOutcome): string[] {
   const { reproduce, shrunk, acknowledged, note } = failure;
   return [
-    ...opening(failure),
     ...(acknowledged ? [`Accepted: ${inert(acknowledged)}`] : []),
     inert(`${historyOf(failure, outcome)} Found in: ${foundIn(failure).join('; ')}`),
     fenced(reproduce),
@@ -185,7 +192,7 @@ function cellText(cell: CellOutcome): string {
   return `${markOf(cell)} ${seedCount(cell)}`;
 }
 
-/** The text of an issue; its first line is the title. */
+/** The text of an issue, with each way to reproduce the failure's bug. Its first line is the title. */
 export function issueText(
   failure: SuiteFailure,
   outcome: SuiteOutcome,
@@ -193,9 +200,11 @@ export function issueText(
 ): string {
   const { git } = outcome;
   const where = git === null ? '' : `, at commit ${inert(withShortCommits(git))}`;
+  const ways = [failure, ...outcome.failures.filter(({ sameAs }) => sameAs === failure.id)];
   const parts = [
     `# ${inert(titleOf(failure))}`,
     ...opening(failure),
+    ...wayLine(failure, ways, outcome),
     `${inert(historyOf(failure, outcome))} To reproduce it${where}:`,
     fenced(failure.reproduce),
     ...storedRun(mainReport(failure)),
@@ -203,6 +212,7 @@ export function issueText(
     ...bisection(failure),
     `Found in: ${inert(foundIn(failure).join('; '))}`,
     ...signatureLine(failure),
+    ...ways.slice(1).flatMap((way) => [...wayLine(way, ways, outcome), ...details(way, outcome)]),
   ];
   return `${parts.join('\n\n')}\n`;
 }

@@ -35,8 +35,10 @@ export function titleOf(failure: SuiteFailure): string {
 
 /** `Stale read (raft register, with a power failure)`. The faults tell failures with one title apart. */
 export function goneText(gone: GoneFailure, outcome: SuiteOutcome): string {
-  const faults = trackedIn(outcome, gone.id)?.needs?.faults ?? [];
-  const needs = faults.length === 0 ? '' : `, with ${faultNouns(faults)}`;
+  const faults = outcome.gone
+    .filter(({ id, sameAs }) => id === gone.id || sameAs === gone.id)
+    .map(({ id }) => faultNouns(trackedIn(outcome, id)?.needs?.faults ?? []));
+  const needs = faults.includes('') ? '' : `, with ${faults.join(' or ')}`;
   return `${gone.title ?? anomalyMessage(gone)} (${subjectName(gone.subject)}${needs})`;
 }
 

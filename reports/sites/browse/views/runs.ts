@@ -31,9 +31,13 @@ export function runsView(page: Extract<SitePage, { kind: 'runs' }>, links: Links
   const { selection, alarm, running, facets, suites = [] } = page;
   const { query, counts, total } = selection;
   const isAll = Object.keys(query).every((name) => name === 'sort' || name === 'page');
+  // A filter selects among the listed runs, and the alarm follows it.
+  const failed = isAll ? suites.find((suite) => isLaterFailure(suite, alarm)) : undefined;
+  const invalid = failed ? `Suite ${failed.name}` : alarm && subjectOf(alarm.run);
   return {
-    title: alarm === null ? 'Runs' : `${subjectOf(alarm.run)} is invalid`,
-    alarm: alarm === null ? null : alarmView(alarm, links),
+    title: invalid === null ? 'Runs' : `${invalid} is invalid`,
+    failedSuite: failed ? failedSuiteView(failed, links) : null,
+    alarm: alarm === null || failed ? null : alarmView(alarm, links),
     suites: suites.map((suite) => suiteLine(suite, links)),
     noFailures:
       total === 0 || suites.some(({ valid }) => valid === false)
@@ -57,7 +61,25 @@ export function runsView(page: Extract<SitePage, { kind: 'runs' }>, links: Links
 const SUITE_FAILURES_MAX = 5;
 const REASON_CHARS_MAX = 300;
 
-function suiteLine({ name, directory, startedAt, valid, failures }: SuiteSummary, links: Links) {
+/** The names of runs start with their time. A suite may find a failure hours after it has started. */
+function isLaterFailure({ valid, failures, startedAt, latestRun = '' }: SuiteSummary, alarm: Alarm | null) {
+  if (valid !== false || failures.every(({ acknowledged, sameAs }) => acknowledged || sameAs)) return false;
+  return alarm === null || latestRun >= alarm.run.name || startedAt > alarm.run.startedAt;
+}
+
+function failedSuiteView(suite: SuiteSummary, links: Links) {
+  const failures = suite.failures.filter(({ acknowledged }) => !acknowledged);
+  const line = suiteLine({ ...suite, failures }, links);
+  return {
+    ...line,
+    failure: line.failures[0] ?? null,
+    count: plural(line.failures.length + line.moreCount, 'failure'),
+    report: suite.report === undefined ? null : links.suite(suite.directory, suite.report),
+  };
+}
+
+function suiteLine({ name, directory, startedAt, valid, failures: ways }: SuiteSummary, links: Links) {
+  const failures = ways.filter(({ sameAs }) => sameAs === undefined);
   return {
     name,
     href: links.suite(directory),

@@ -13,6 +13,7 @@ import {
   failureTitle,
   foundIn,
   greenText,
+  groupedByBug,
   historySentences,
   isNews,
   METRICS,
@@ -24,6 +25,7 @@ import {
   seedCount,
   subjectName,
   trackedIn,
+  wayHeading,
   withShortCommits,
 } from '../../../../src/index.ts';
 import {
@@ -65,12 +67,18 @@ export function suiteView(outcome: SuiteOutcome) {
     commandId: `cell-${i + 1}`,
     command: cell.reproduce ? commandPieces(cell.reproduce) : null,
   }));
-  const cards = failures.map((failure, i) => ({
-    ...failureView(failure, i, outcome),
-    otherCells: ownRuns.filter((cell) => cell.failure === failure.id),
+  const cards = groupedByBug(failures).map((ways) => ({
+    ...bugView(ways[0], outcome),
+    ways: ways.map((way) => ({
+      ...wayView(way, failures.indexOf(way), outcome),
+      heading: wayHeading(way, ways, outcome),
+      isOpen: isNews(way) && ways.length === 1,
+      otherCells: ownRuns.filter((cell) => cell.failure === way.id),
+    })),
   }));
-  const goneViews = gone.map((each) => ({
+  const goneViews = groupedByBug(gone).map(([each, ...others]) => ({
     ...each,
+    others: others.map(({ id, evidence }) => ({ evidence, ...pastOf(id, outcome) })),
     subject: subjectName(each.subject),
     title: each.title ?? null,
     reason: anomalyMessage(each) === each.title ? null : anomalyMessage(each),
@@ -111,7 +119,13 @@ export function suiteView(outcome: SuiteOutcome) {
   };
 }
 
-function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): string {
+function headlineOf(outcome: SuiteOutcome): string {
+  const { troubles, cells, valid } = outcome;
+  const failures = groupedByBug(outcome.failures).map((ways) => ({
+    ...ways[0],
+    newCells: ways.flatMap(({ newCells = [] }) => newCells),
+  }));
+  const gone = groupedByBug(outcome.gone).map(([first]) => first);
   const unaccepted = failures.filter(({ acknowledged }) => !acknowledged);
   const open = unaccepted.filter(({ mayBeAnotherBug }) => !mayBeAnotherBug);
   const known = open.filter(({ isNew }) => !isNew);
@@ -120,7 +134,7 @@ function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): s
     [open.filter(({ isNew, isRelapse }) => isNew && !isRelapse).length, 'new failure', ''],
     [unaccepted.length - open.length, 'failure', ' with the symptom of a fixed one'],
     [open.filter(({ isRelapse }) => isRelapse).length, 'relapse', ''],
-    [new Set(known.flatMap(({ newCells = [] }) => newCells)).size, 'test case', ' turned red'],
+    [new Set(known.flatMap(({ newCells }) => newCells)).size, 'test case', ' turned red'],
     [reopened, 'failure', ' wrongly called fixed'],
     [known.length - reopened, 'failure', ' seen before'],
     [failures.length - unaccepted.length, 'failure', ' acknowledged'],
@@ -174,25 +188,32 @@ function pastOf(id: string, outcome: SuiteOutcome) {
   );
 }
 
-function failureView(failure: SuiteFailure, i: number, outcome: SuiteOutcome) {
-  const { id, reproduce, shrunk, acknowledged, needs, signature, subject } = failure;
-  const bisect = bisectCommand(failure);
+function bugView(failure: SuiteFailure, outcome: SuiteOutcome) {
+  const { id, acknowledged, subject } = failure;
   return {
-    ...failure,
-    ...pastOf(id, outcome),
-    number: i + 1,
+    id,
     title: failureTitle(failure),
     subject: subjectName(subject),
     conclusion: failureSentences(failure).join(' '),
     age: failureLabel(failure, outcome),
     tone: acknowledged ? 'unknown' : 'invalid',
     isNews: isNews(failure),
+  };
+}
+
+function wayView(failure: SuiteFailure, i: number, outcome: SuiteOutcome) {
+  const { id, sameAs, reproduce, shrunk, needs, signature } = failure;
+  const bisect = bisectCommand(failure);
+  return {
+    ...failure,
+    ...pastOf(id, outcome),
+    number: i + 1,
     foundIn: foundIn(failure).join('; '),
     command: commandPieces(reproduce),
     bisect: bisect ? { id: `bisect-${i + 1}`, command: commandPieces(bisect) } : null,
     green: greenText(failure),
     signature: needs ? signature : null,
-    text: `failures/${id}.md`,
+    text: sameAs === undefined ? `failures/${id}.md` : null,
     shrunk: shrunk === null ? null : { ...shrunk, steps: shrunk.steps.join('\n') },
   };
 }
