@@ -72,7 +72,7 @@ export function suiteView(outcome: SuiteOutcome) {
     ways: ways.map((way) => ({
       ...wayView(way, failures.indexOf(way), outcome),
       heading: wayHeading(way, ways, outcome),
-      isOpen: isNews(way) && ways.length === 1,
+      isOpen: isNews(way) && way === ways[0],
       otherCells: ownRuns.filter((cell) => cell.failure === way.id),
     })),
   }));
