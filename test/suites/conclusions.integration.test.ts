@@ -43,7 +43,8 @@ async function expectOneStory(user, night) {
   }
   const hero = lettersOf(/<h1>.*?<\/header>/s.exec(user.read(report))[0]);
   expect(hero).toContain(lettersOf(failure.headline));
-  expect(hero).toContain(story);
+  // The report puts the symptom first, so its order differs.
+  for (const sentence of failure.conclusion) expect(hero).toContain(lettersOf(sentence));
   expect(stdout).toContain(`${report}\n\n`);
   return failure;
 }
