@@ -507,6 +507,7 @@ export {
   type CellOutcome,
   cellsWithOwnRun,
   type GoneFailure,
+  groupedByBug,
   isNews,
   matrixOf,
   ownCells,
@@ -531,6 +532,7 @@ export {
   greenText,
   historySentences,
   rerunCommand,
+  wayHeading,
 } from './views/suite-failure.ts';
 export type { NightStatus, SuiteHistory } from './views/suite-history.ts';
 export {

@@ -32,6 +32,7 @@ const FILES: PageFiles = {
     'templates/checks.hbs',
     'templates/logs.hbs',
     'templates/facts.hbs',
+    'templates/suite-links.hbs',
   ],
   styles: [
     'page/base.css',
@@ -44,6 +45,7 @@ const FILES: PageFiles = {
     'page/lamport.css',
     'page/steps.css',
     'page/strip.css',
+    'page/suite-links.css',
   ],
   scripts: [
     'page/page.js',
