@@ -50,12 +50,14 @@ async function write(
   const page = store.write(SUITE_FILES.page, await plugin.render({ kind: 'suite', outcome }, location));
   for (const failure of outcome.failures)
     store.write(path.join(SUITE_FILES.failures, `${failure.id}.json`), storedText('suite', failure));
-  for (const [failure] of groupedByBug(outcome.failures)) {
-    const { id, shrunk } = failure;
+  for (const ways of groupedByBug(outcome.failures)) {
+    const { shrunk } = ways[0];
     const reproduction = shrunk === null ? null : readStored(store.dir, shrunk.file, REPRODUCTION_FORMAT);
-    store.write(path.join(SUITE_FILES.failures, `${id}.md`), issueText(failure, outcome, reproduction));
+    const text = issueText(ways[0], outcome, reproduction);
+    // Users' scripts read the text of every entry in the outcome.
+    for (const { id } of ways) store.write(path.join(SUITE_FILES.failures, `${id}.md`), text);
   }
-  store.removeFailuresExcept(outcome.failures);
+  store.removeFailuresExcept(outcome.failures.map(({ id }) => id));
   if (!interrupted) store.write(SUITE_FILES.outcome, `${JSON.stringify(outcome, null, 2)}\n`);
   return page;
 }

@@ -193,16 +193,12 @@ export class SuiteStore {
     this.write(SUITE_FILES.baseline, storedText('suite', baseline));
   }
 
-  /**
-   * A failure may get another id when it is identified, and must not stay under its earlier one. It may also
-   * prove to be the same bug as another failure, whose issue text then covers it.
-   */
-  removeFailuresExcept(failures: readonly SuiteFailure[]): void {
+  /** A failure may get another id when it is identified, and must not stay under its earlier one. */
+  removeFailuresExcept(ids: readonly string[]): void {
     const stale = failureFiles(this.dir)
       .map((name) => path.basename(name, '.json'))
-      .filter((id) => !failures.some((each) => each.id === id));
-    const covered = failures.flatMap(({ id, sameAs }) => (sameAs === undefined ? [] : `${id}.md`));
-    for (const name of [...stale.flatMap((id) => [`${id}.json`, `${id}.md`]), ...covered]) {
+      .filter((id) => !ids.includes(id));
+    for (const name of stale.flatMap((id) => [`${id}.json`, `${id}.md`])) {
       const file = containedPath(this.dir, path.join(SUITE_FILES.failures, name));
       guarded({ verb: 'write', path: file }, () => rmSync(file, { force: true }));
     }
