@@ -3,6 +3,7 @@
  * indeterminate, so a system that drops every second request would pass them all. They also accept any
  * refusal. Runs with faults are not checked; `availability` covers recovery from those.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -19,6 +20,7 @@ import {
   TRAITS,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
+import { outOfRange } from './lib/expectations.ts';
 import { Findings, nothingExamined, validResult } from './lib/findings.ts';
 import { FLAG, optional, parseOptions } from './lib/options.ts';
 
@@ -125,11 +127,17 @@ function check(history: History, { faults }: CheckContext, isStrict: boolean): C
     const refused = refusalsOf(tally, isStrict);
     if (refused.length > 0) {
       const message = `without any fault, ${f} succeeded in none of ${requested} operations`;
-      findings.add('refused', () => ({ message, ops: refused.slice(0, SILENT_MIN) }));
+      findings.add('refused', () => ({
+        message,
+        mismatch: outOfRange(`the successes among ${requested} ${f} operations`, { min: 1 }, 0),
+        ops: refused.slice(0, SILENT_MIN),
+      }));
     }
     if (silent.length < SILENT_MIN || silent.length <= SILENT_RATIO_MAX * requested) continue;
     const message = `without any fault, ${f} timed out in ${silent.length} of ${requested} operations`;
-    findings.add('unanswered', () => ({ message, ops: silent.slice(0, SILENT_MIN) }));
+    const max = Math.max(SILENT_MIN - 1, Math.floor(SILENT_RATIO_MAX * requested));
+    const mismatch = outOfRange(`the timeouts among ${requested} ${f} operations`, { max }, silent.length);
+    findings.add('unanswered', () => ({ message, mismatch, ops: silent.slice(0, SILENT_MIN) }));
   }
   const examined: Examined = {
     count,

@@ -20,6 +20,7 @@ import {
   TYPE,
 } from '../src/index.ts';
 import { describeOp } from './lib/describe-op.ts';
+import { outOfRange } from './lib/expectations.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
@@ -151,6 +152,13 @@ class Scan {
       message:
         `${describeOp(history, index)} returned ${value}, and ${isLow ? 'at least' : 'at most'} ` +
         `${isLow ? Math.ceil(least) : Math.floor(most)} was expected`,
+      mismatch: outOfRange(
+        `the result of ${describeOp(history, index)}`,
+        Number.isInteger(value)
+          ? { min: Math.max(0, Math.ceil(least)), max: Math.floor(most) }
+          : { min: least, max: most },
+        value,
+      ),
       ops: [index],
       detail: { value, least, most },
     }));

@@ -10,6 +10,7 @@
  * time is unknown, so clients that gave up during such a fault do not count against the system. Nor do
  * those that were caught by the onset of a slow disk: until a request has timed out, nothing reveals it.
  */
+
 import {
   type Anomaly,
   type AnomalyTable,
@@ -29,6 +30,7 @@ import {
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
+import { inWords, outOfRange } from './lib/expectations.ts';
 import { meetsOnset, overlapsFault, type Span, spanOf } from './lib/fault-overlap.ts';
 import {
   formatValue,
@@ -225,7 +227,7 @@ function check(history: History, { faults, mayBeOverloaded }: CheckContext, vain
     return nothingExamined(NAME, 'queries', 'no query succeeded, so there is nothing to check');
   const stalled = mayBeOverloaded ? countStalled(history, tally.timeouts) : 0;
   const anomalies = [
-    ...(wastesTooMuch(tally, vainRatio, stalled) ? [wastedWork(tally)] : []),
+    ...(wastesTooMuch(tally, vainRatio, stalled) ? [wastedWork(tally, vainRatio)] : []),
     ...turnedAway(history, tally),
     ...urgentTurnedAway(tally),
   ];
@@ -271,7 +273,7 @@ function wastesTooMuch(
 
 /** Why the absence of an anomaly does not prove that the system wasted little work. */
 function doubtOf(tally: Tally, vainRatio: number, stalled: number): string | undefined {
-  if (wastesTooMuch(tally, vainRatio, 0)) return stallText(tally, stalled);
+  if (wastesTooMuch(tally, vainRatio, 0)) return stallText(tally, vainRatio, stalled);
   const { done, wasted, unobserved } = tally;
   if (!wastesTooMuch({ done: done + unobserved, wasted: wasted + unobserved }, vainRatio, 0))
     return undefined;
@@ -281,18 +283,23 @@ function doubtOf(tally: Tally, vainRatio: number, stalled: number): string | und
   );
 }
 
-function stallText(tally: Tally, stalled: number): string {
+function stallText(tally: Tally, vainRatio: number, stalled: number): string {
   return (
-    `${wastedWork(tally).message}; but ${counted(stalled, 'client')} timed out while even rejections or ` +
-    "the clients' own timers were late; if the machine is busy, lower --rate and --concurrency"
+    `${wastedWork(tally, vainRatio).message}; but ${counted(stalled, 'client')} timed out while even ` +
+    "rejections or the clients' own timers were late; if the machine is busy, lower --rate and --concurrency"
   );
 }
 
-function wastedWork({ done, answered, wasted, widest }: Tally): Anomaly {
+function wastedWork({ done, answered, wasted, widest }: Tally, vainRatio: number): Anomaly {
   const message =
     `the system executed ${done} queries, ${wasted} of them after the client had timed out: ` +
     `${Math.round((100 * wasted) / done)} % of its work was wasted`;
-  return { type: 'work-in-vain', message, ops: widest.ops, detail: { done, answered } };
+  const mismatch = outOfRange(
+    `the queries executed after their client had timed out, of ${done} in all`,
+    { max: Math.max(WASTED_MIN - 1, Math.floor(vainRatio * done)) },
+    wasted,
+  );
+  return { type: 'work-in-vain', message, mismatch, ops: widest.ops, detail: { done, answered } };
 }
 
 function turnedAway(history: History, { needless }: Tally): Anomaly[] {
@@ -300,7 +307,12 @@ function turnedAway(history: History, { needless }: Tally): Anomaly[] {
   const message =
     `${describeOp(history, needless[0]!)} was shed although there was no other load` +
     `${needless.length === 1 ? '' : `, and ${counted(needless.length - 1, 'other')} like it`}`;
-  return [{ type: 'turned-away-without-need', message, ops: needless.slice(0, OPS_SHOWN_MAX) }];
+  const mismatch = inWords(
+    `the result of ${describeOp(history, needless[0]!)}`,
+    'served, as there was no other load',
+    'shed',
+  );
+  return [{ type: 'turned-away-without-need', message, mismatch, ops: needless.slice(0, OPS_SHOWN_MAX) }];
 }
 
 function urgentTurnedAway({ classes }: Tally): Anomaly[] {
@@ -310,5 +322,10 @@ function urgentTurnedAway({ classes }: Tally): Anomaly[] {
   if (order.length < 2 || first.shed < SHED_MIN || ratioOf(first) <= ratioOf(last) + CHANCE_RATIO) return [];
   const percent = (of: Class) => `${Math.round(100 * ratioOf(of))} %`;
   const message = `${percent(first)} of the highest-priority queries were shed, and ${percent(last)} of the lowest-priority ones`;
-  return [{ type: 'urgent-turned-away', message, ops: [], detail: Object.fromEntries(classes) }];
+  const mismatch = inWords(
+    'the share of the highest-priority queries that were shed',
+    `no more than the ${percent(last)} of the lowest priority`,
+    percent(first),
+  );
+  return [{ type: 'urgent-turned-away', message, mismatch, ops: [], detail: Object.fromEntries(classes) }];
 }

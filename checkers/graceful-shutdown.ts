@@ -11,6 +11,7 @@
  *
  * On Kubernetes the clients' Service is such a load balancer, so there no request may fail.
  */
+
 import {
   type AnomalyTable,
   type CheckContext,
@@ -30,6 +31,7 @@ import {
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { isAnswered, type Replacement, replacementsIn } from './lib/dropped-requests.ts';
+import { outOfRange, unequal } from './lib/expectations.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
@@ -173,6 +175,7 @@ function explainDrops(history: History, { fault, requests, dropped }: Replacemen
     message:
       `${dropped.length} of ${counted(requests, 'request')} to the Service ${fault.evidence.service} failed ` +
       `during the ${what} that began at ${seconds(fault.atMs)}, with no other fault active`,
+    mismatch: unequal(`the number of requests that failed during the ${what}`, 0, dropped.length),
     steps: [
       ...shown.map((op) => describeLoss(history, op)),
       'The usual causes are an old pod that stops listening while it still receives requests (a preStop delay ' +
@@ -255,6 +258,7 @@ function explainKill(history: History, { fault, node, endMs }: Stop, cutOff: rea
     message:
       `${node} got ${fault.evidence.signal} at ${seconds(fault.atMs)}, was still running at ${seconds(endMs)}, ` +
       `and was killed with ${counted(cutOff.length, 'request')} in flight`,
+    mismatch: unequal(`the number of requests in flight when ${node} was killed`, 0, cutOff.length),
     steps: shown.map((op) => describeLoss(history, op)),
     ops: shown.map(({ index }) => index),
     detail: { node, atMs: fault.atMs, lost: cutOff.length },
@@ -293,6 +297,11 @@ function explain(history: History, { fault, node, unread }: Stop, lost: readonly
     message:
       `${node} got ${fault.evidence.signal} at ${seconds(fault.atMs)} and lost ` +
       `${counted(lost.length, 'request')} in flight, among them operation ${lost[0]!.index}`,
+    mismatch: outOfRange(
+      `the number of requests that ${node} lost in its shutdown`,
+      { max: unread },
+      lost.length,
+    ),
     steps: [...shown, `At the signal, ${proof}.`, `It ended (${ended}). No other fault was active.`],
     ops: witness.map(({ index }) => index),
     detail: { node, atMs: fault.atMs, unread, lost: lost.length },

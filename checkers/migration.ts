@@ -12,9 +12,11 @@ import {
   type CheckResult,
   type Examined,
   type History,
+  type Mismatch,
   TRAITS,
 } from '../src/index.ts';
 import { clientFs } from './lib/client-ops.ts';
+import { missingFrom, outOfRange } from './lib/expectations.ts';
 import { Findings, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
 import { parseOptions } from './lib/options.ts';
@@ -92,9 +94,10 @@ function check(history: History): CheckResult {
     if (f === 'observe') certain.version = Math.max(certain.version, ...completeIn(value));
     if (f !== 'scan') continue;
     if (!isScan(value)) return unknownResult(NAME, malformed({ index, f }, 'did not return {version, rows}'));
-    for (const [anomaly, what] of violationsOf(value, open.get(index)!, tried))
+    for (const [anomaly, what, mismatch] of violationsOf(value, open.get(index)!, tried))
       findings.add(anomaly, () => ({
         message: `operation ${index}, a reader of schema version ${value.version}, ${what}`,
+        mismatch,
         ops: [index],
       }));
     open.delete(index);
@@ -124,19 +127,25 @@ function* violationsOf(
   scan: Scan,
   before: Certain,
   tried: ReadonlyMap<unknown, number>,
-): Iterable<[string, string]> {
+): Iterable<[string, string, Mismatch]> {
   if (scan.version < before.version)
-    yield ['version-gone', `was served after the migration to ${before.version} was complete`];
+    yield [
+      'version-gone',
+      `was served after the migration to ${before.version} was complete`,
+      outOfRange('the schema version that was served', { min: before.version }, scan.version),
+    ];
   const rows = new Map([...[...before.counts.keys()].map((id) => [id, 0] as const), ...scan.rows]);
   const returned = new Set(scan.rows.map(([id]) => id));
   for (const [id, found] of rows) {
     const [least, most] = [before.counts.get(id) ?? 0, tried.get(id) ?? 0];
-    if (found === null) yield ['half-migrated', `found row ${id} without its column`];
+    const mismatch = (): Mismatch => outOfRange(`the count of row ${id}`, { min: least, max: most }, found);
+    if (found === null) yield ['half-migrated', `found row ${id} without its column`, mismatch()];
     else if (!Number.isInteger(found) || found < least || found > most)
       yield [
         'wrong-count',
         `found ${returned.has(id) ? `${found} in` : 'no'} row ${id}, ` +
           `after ${counted(least, 'increment')} had succeeded and ${most} had been attempted`,
+        returned.has(id) ? mismatch() : missingFrom('the rows of the table', id),
       ];
   }
 }

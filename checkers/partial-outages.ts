@@ -2,6 +2,7 @@
  * Outages of a part of a system: one node, or one function, that worked before and fails until the end of the
  * run, while the rest responds. `availability` is satisfied by any node, and by a first response.
  */
+
 import {
   type Anomaly,
   type CheckContext,
@@ -26,6 +27,7 @@ import {
   withoutAbandoned,
   withSlowStart,
 } from '../src/index.ts';
+import { inWords } from './lib/expectations.ts';
 import { nothingExamined, unknownResult, validResult } from './lib/findings.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { witnessOf } from './lib/outage-wording.ts';
@@ -102,5 +104,10 @@ function outageAnomaly(outage: Outage, liveness: Liveness, boundNs: number): Ano
     `(${counted(failed.length, 'operation')}); the last error: ${liveness.errorText(failed.at(-1)!)}`;
   const detail = { part: name, sinceMs: msOf(sinceNs), boundMs: msOf(boundNs), asked: failed.length };
   const span = { fromNs: sinceNs, untilNs: outageEndNs(outage) };
-  return { type: 'partial-outage', message, ops: witnessOf(failed), span, detail };
+  const mismatch = inWords(
+    `${name} from ${seconds(sinceNs)} on, with no fault active`,
+    `working again within ${seconds(boundNs)}`,
+    `${counted(failed.length, 'operation')} without success until the end`,
+  );
+  return { type: 'partial-outage', message, mismatch, ops: witnessOf(failed), span, detail };
 }

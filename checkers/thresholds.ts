@@ -2,6 +2,7 @@
  * Compares measurements of a history with limits: the fraction of operations that succeed, and the time until
  * an element of a set is visible to all reads (the stable latency of `set-full`).
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -14,6 +15,7 @@ import {
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
+import { outOfRange } from './lib/expectations.ts';
 import { Findings, unknownResult, validResult } from './lib/findings.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import type { QuantilesMs } from './lib/quantiles.ts';
@@ -76,6 +78,11 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
       const error = (completion < 0 ? undefined : history.errorAt(completion)) ?? 'no result';
       return {
         message: `${okCount} of ${count} operations succeeded, and the required fraction is ${availability}`,
+        mismatch: outOfRange(
+          `the successes among ${count} operations`,
+          { min: Math.ceil(Number((availability * count).toFixed(6))) },
+          okCount,
+        ),
         steps: [
           `The first that did not is ${describeOp(history, firstFailure)}, which ended with: ${error}.`,
         ],
@@ -93,7 +100,12 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
     ] as const;
     for (const [which, ms, limitMs = Number.POSITIVE_INFINITY] of limits) {
       const message = `the ${which} stable latency is ${ms} ms, and the limit is ${limitMs} ms`;
-      if (ms > limitMs) findings.add('high-latency', () => ({ message, ops: [] }));
+      if (ms > limitMs)
+        findings.add('high-latency', () => ({
+          message,
+          mismatch: outOfRange(`the ${which} stable latency`, { max: limitMs }, ms, 'ms'),
+          ops: [],
+        }));
     }
   }
   const [scope, stats] = [measured.join('; '), { okFraction }];

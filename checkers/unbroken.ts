@@ -3,6 +3,7 @@
  * fault must succeed. The system gets a grace period at startup and after each other fault ends. If the
  * history has no fault records, all operations are checked.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -17,6 +18,7 @@ import {
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
+import { inWords } from './lib/expectations.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
 import { NAMES, optional, POSITIVE, parseOptions } from './lib/options.ts';
@@ -100,6 +102,11 @@ function explain(history: History, op: ClientOp, tolerated: readonly string[]) {
     message:
       `${describeOp(history, op.index)} ${how}${error === undefined ? '' : ` (${error})`}, ` +
       `although it overlapped no faults ${beside(tolerated)}`,
+    mismatch: inWords(
+      `the outcome of ${describeOp(history, op.index)}`,
+      'success',
+      `it ${how}${error === undefined ? '' : ` (${error})`}`,
+    ),
     ops: [op.index],
   };
 }

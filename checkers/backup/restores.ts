@@ -3,8 +3,11 @@
  * may have changed it since. Concurrent restores are not checked, because their order is unknown; neither is
  * the restore of a backup that had not completed when the first restore was invoked.
  */
-import { type History, type Key, NONE, type ProcessId } from '../../src/index.ts';
+
+import { type History, type Key, type Mismatch, NONE, type ProcessId } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
+import { inWords } from '../lib/expectations.ts';
+import { changeText } from '../lib/revisions/explain.ts';
 import type { KnownChanges } from '../lib/revisions/known-changes.ts';
 import type { Change, Operations, State } from '../lib/revisions/operations.ts';
 
@@ -14,11 +17,14 @@ export function checkRestores(history: History, operations: Operations, changes:
   const latest = new Map(operations.states.map((backup) => [processOf(backup), backup]));
   for (const restored of aloneAmong(history, operations.restores)) {
     const backup = latest.get(processOf(restored));
-    const mismatch = backup === undefined ? 'has no backup' : differenceOf(backup, restored, changes);
-    if (mismatch === undefined) continue;
+    const difference =
+      backup === undefined ? withoutBackup(restored) : differenceOf(backup, restored, changes);
+    if (difference === undefined) continue;
     const { findings, explain } = changes;
     const other = (backup ?? restored).index;
-    findings.add('wrong-restore', () => explain.evidence(restored, mismatch, other));
+    findings.add('wrong-restore', () =>
+      explain.evidence(restored, difference.text, difference.mismatch, other),
+    );
   }
 }
 
@@ -44,8 +50,26 @@ function aloneAmong(history: History, restores: readonly State[]): State[] {
   });
 }
 
+interface Difference {
+  readonly text: string;
+  readonly mismatch: Mismatch;
+}
+
+function withoutBackup({ index }: State): Difference {
+  const mismatch = inWords(
+    `the result of operation ${index}`,
+    'a failure, as it has no backup',
+    'a restored state',
+  );
+  return { text: 'has no backup', mismatch };
+}
+
 /** Describes the first difference. */
-function differenceOf(backup: State, restored: State, { updates, keys }: KnownChanges): string | undefined {
+function differenceOf(
+  backup: State,
+  restored: State,
+  { updates, keys }: KnownChanges,
+): Difference | undefined {
   const had = byKey(backup);
   const has = byKey(restored);
   for (const key of new Set([...keys, ...has.keys()])) {
@@ -57,7 +81,10 @@ function differenceOf(backup: State, restored: State, { updates, keys }: KnownCh
     const [described, was] = [after, before].map((item) =>
       item === undefined ? 'nothing' : JSON.stringify(item[2]),
     );
-    return `shows ${described} in key ${key}, where its backup, operation ${backup.index}, had ${was}`;
+    return {
+      text: `shows ${described} in key ${key}, where its backup, operation ${backup.index}, had ${was}`,
+      mismatch: inWords(`key ${key} after the restore`, changeText(before), changeText(after)),
+    };
   }
   return undefined;
 }

@@ -1,6 +1,8 @@
 /** Builds witnesses: a submission, and the ledger that contradicts it. */
-import { type Anomaly, type History, NONE } from '../../src/index.ts';
+
+import { type Anomaly, type History, type Mismatch, NONE } from '../../src/index.ts';
 import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { outOfRange, unequal, unexpectedIn } from '../lib/expectations.ts';
 import { formatValue } from '../lib/findings.ts';
 import { abridged, howOften } from '../lib/wording.ts';
 import { type Entry, eachEntry } from './entries.ts';
@@ -36,6 +38,10 @@ function requestName(id: EffectId): string {
   return `request ${typeof id === 'number' ? '#' : ''}${formatValue(id)}`;
 }
 
+function effectsSubject(id: EffectId, read: number): string {
+  return `the number of effects of ${requestName(id)} that operation ${read} read`;
+}
+
 export class Explainer {
   readonly #history: History;
   readonly #ledger: Ledger;
@@ -60,6 +66,7 @@ export class Explainer {
           `${at(this.#history.pairOf(read))} and found none for ${request}.`,
       ],
       { id, effects: 0, ...(wasSeen && { wasSeen }) },
+      unequal(effectsSubject(id, read), 1, 0),
     );
   }
 
@@ -82,6 +89,7 @@ export class Explainer {
         ...(attempts.length > 1 ? [REPEATED_SUBMISSION] : []),
       ],
       { id, effects: count },
+      outOfRange(effectsSubject(id, read), { max: 1 }, count),
     );
   }
 
@@ -96,6 +104,7 @@ export class Explainer {
         `Operation ${read} read the effects, and ${request} is among them.`,
       ],
       { id },
+      unexpectedIn(`the requests whose effects operation ${read} read`, id),
     );
   }
 
@@ -114,6 +123,7 @@ export class Explainer {
           : `No operation submitted ${request}.`,
       ],
       { id },
+      unexpectedIn(`the requests whose effects operation ${read} read`, id),
     );
   }
 
@@ -129,6 +139,7 @@ export class Explainer {
         `After it comes ${formatValue(entry.id)} with token ${entry.token}: its holder had lost ${formatValue(resource)} by then.`,
       ],
       { resource, tokens: [before.token, entry.token] },
+      outOfRange(`the fencing token of ${requestName(entry.id)}`, { min: before.token! }, entry.token),
     );
   }
 
@@ -149,10 +160,17 @@ export class Explainer {
     return attempt === NONE ? [] : [attempt];
   }
 
-  #evidence(ops: readonly number[], message: string, steps: readonly string[], detail: object): Evidence {
+  #evidence(
+    ops: readonly number[],
+    message: string,
+    steps: readonly string[],
+    detail: object,
+    mismatch: Mismatch,
+  ): Evidence {
     const { key } = this.#ledger;
     return {
       message: `${keyPrefix(key)}${message}`,
+      mismatch,
       steps,
       ops: inOrder(ops),
       ...(key === undefined ? {} : { key }),

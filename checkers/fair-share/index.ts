@@ -23,6 +23,7 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
+import { outOfRange } from '../lib/expectations.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
@@ -82,7 +83,8 @@ function check(history: History, { faults }: CheckContext, boundMs: number): Che
     const lengthMs = (stretch.last.atNs - stretch.first.atNs) / NS_PER_MS;
     longestMs = Math.max(longestMs, lengthMs);
     const span = { fromNs: stretch.first.atNs, untilNs: stretch.last.atNs };
-    if (lengthMs > boundMs) findings.add('unfair-share', () => ({ ...explained(stretch, lengthMs), span }));
+    if (lengthMs > boundMs)
+      findings.add('unfair-share', () => ({ ...explained(stretch, lengthMs, boundMs), span }));
   }
   const fairness = indicesOf(samples);
   const scope = `${counted(samples.length, 'sample')} of ${counted(samples.at(-1)!.shares.length, 'tenant')}`;
@@ -135,12 +137,18 @@ function richerThan(name: string, { shares }: Sample): Share | undefined {
   return shares.find((other) => (other.share - next) / other.weight > wanted - ROUNDING);
 }
 
-function explained({ name, first, last }: Stretch, lengthMs: number) {
+function explained({ name, first, last }: Stretch, lengthMs: number, boundMs: number) {
   const richer = richerThan(name, last);
   const describeSample = (sample: Sample) =>
     sample.shares.map((each) => `${each.name} ${percentOf(each.share)} %`).join(', ');
   return {
     message: `${name} was below its share for ${(lengthMs / 1000).toFixed(1)} s while ${richer!.name} exceeded its own`,
+    mismatch: outOfRange(
+      `the time for which ${name} was below its share`,
+      { max: boundMs / 1000 },
+      Math.ceil(lengthMs) / 1000,
+      's',
+    ),
     steps: [`At first: ${describeSample(first)}.`, `In the end: ${describeSample(last)}.`],
     ops: [...new Set([first.op, last.op])].sort((a, b) => a - b),
     detail: { tenant: name, lengthMs },

@@ -23,6 +23,7 @@ import {
   withExamined,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
+import { inWords } from '../lib/expectations.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -126,6 +127,7 @@ function checkRepeats(history: History, { submissions }: Requests, findings: Fin
     if (ok === NONE || rejected < history.pairOf(ok)) continue;
     findings.add('refused-again', () => ({
       message: `job ${job} was acknowledged, but rejected when it was resubmitted`,
+      mismatch: inWords(`the resubmission of job ${job} (op ${rejected})`, 'acknowledged again', 'rejected'),
       ops: [ok, rejected],
       detail: { job },
     }));
@@ -140,6 +142,7 @@ function checkDrains(history: History, { drains, submissions, last }: Requests, 
     if (drained === NONE || submitted < history.pairOf(drained)) continue;
     findings.add('drain-ignored', () => ({
       message: `job ${job} was submitted after worker ${node} had been drained, and was given to it`,
+      mismatch: inWords(`the worker of job ${job}`, `any but the drained worker ${node}`, `worker ${node}`),
       ops: [drained, submitted, last!.op],
       detail: { job, node },
     }));

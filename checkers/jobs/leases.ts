@@ -3,6 +3,8 @@
  * succeeded; a tenant's highest-priority job starts first; no tenant ever exceeds its quota; and all usage is
  * charged to a tenant. Lease starts and ends share one sequence, so no clocks are involved.
  */
+import type { Mismatch } from '../../src/index.ts';
+import { inWords, missingFrom, outOfRange, unequal } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
 import type { LeaseRow, Ledger } from './ledger.ts';
 import type { Quota, Requests } from './requests.ts';
@@ -14,14 +16,26 @@ export interface LeasesInput {
 }
 
 /** `lease`: the one that breaks the rule. */
-type Add = (type: string, lease: LeaseRow | undefined, message: string, steps?: readonly string[]) => void;
+type Add = (
+  type: string,
+  lease: LeaseRow | undefined,
+  message: string,
+  mismatch: Mismatch,
+  steps?: readonly string[],
+) => void;
 
 export function checkLeases({ requests, read, findings }: LeasesInput): void {
-  const add: Add = (type, lease, message, steps = []) =>
+  const add: Add = (type, lease, message, mismatch, steps = []) =>
     findings.add(type, () => {
       const submit = lease && requests.submissions.get(lease.job)?.any;
       const ops = submit === undefined ? [read.op] : [submit, read.op].sort((a, b) => a - b);
-      return { message, steps, ops, ...(lease && { detail: { job: lease.job, token: lease.token } }) };
+      return {
+        message,
+        mismatch,
+        steps,
+        ops,
+        ...(lease && { detail: { job: lease.job, token: lease.token } }),
+      };
     });
   const leases = [...read.ledger.leases].sort((a, b) => a.token - b.token);
   overlaps(leases, add);
@@ -43,7 +57,12 @@ function overlaps(leases: readonly LeaseRow[], add: Add): void {
     const other = before.get(lease.job);
     before.set(lease.job, lease);
     if (other === undefined || (other.until !== null && other.until < lease.token)) continue;
-    add('two-leases', lease, `job ${lease.job} had two leases at a time`, [
+    const mismatch = inWords(
+      `the leases of job ${lease.job}`,
+      'one at a time',
+      `lease ${other.token} on worker ${other.node} and lease ${lease.token} on worker ${lease.node} at once`,
+    );
+    add('two-leases', lease, `job ${lease.job} had two leases at a time`, mismatch, [
       describeLease(other),
       describeLease(lease),
     ]);
@@ -62,7 +81,8 @@ function order(leases: readonly LeaseRow[], { submissions }: Requests, add: Add)
     const since = doneAt.get(early);
     const other =
       since === undefined ? `Job ${early} never succeeded.` : `Job ${early} succeeded at ${since}.`;
-    add('dependency-ignored', lease, message, [describeLease(lease), other]);
+    const mismatch = missingFrom(`the jobs that had succeeded when job ${lease.job} started`, early);
+    add('dependency-ignored', lease, message, mismatch, [describeLease(lease), other]);
   }
 }
 
@@ -102,7 +122,8 @@ function priorities(leases: readonly LeaseRow[], { ledger, requests }: Known, ad
       const [passed] = ids;
       if (priority <= spec.priority || passed === undefined) continue;
       const message = `job ${spec.id} began before ${passed}, which has the same tenant and a higher priority`;
-      add('priority-ignored', lease, message, [
+      const subject = `the priority of the job that got lease ${lease.token} while job ${passed} waited`;
+      add('priority-ignored', lease, message, outOfRange(subject, { min: priority }, spec.priority), [
         describeLease(lease),
         `Job ${passed} had priority ${priority}.`,
       ]);
@@ -132,7 +153,8 @@ function quotas(leases: readonly LeaseRow[], known: ReadonlyMap<string, Quota>, 
     const over = (['cpu', 'memory', 'slots'] as const).find((part) => sum[part] > quota[part]);
     if (over === undefined) continue;
     const message = `tenant ${tenant} exceeded its ${over} quota of ${quota[over]}, using ${sum[over]}`;
-    add('over-quota', lease, message, [describeLease(lease)]);
+    const mismatch = outOfRange(`the ${over} in use by tenant ${tenant}`, { max: quota[over] }, sum[over]);
+    add('over-quota', lease, message, mismatch, [describeLease(lease)]);
   }
 }
 
@@ -148,6 +170,11 @@ function accounts({ leases, charged }: Ledger, add: Add): void {
     const wrong = (['cpuMs', 'memoryMs'] as const).find((part) => sum[part] !== charge[part]);
     if (wrong === undefined) continue;
     const message = `tenant ${name} was charged ${charge[wrong]} ${wrong}, but its jobs used ${sum[wrong]}`;
-    add('wrong-account', undefined, message);
+    add(
+      'wrong-account',
+      undefined,
+      message,
+      unequal(`the charge to tenant ${name}`, sum[wrong], charge[wrong], wrong),
+    );
   }
 }

@@ -1,6 +1,8 @@
 /** Checks each job's outcome against the requests: every required effect, and no others. */
-import { type History, NONE } from '../../src/index.ts';
+
+import { type History, type Mismatch, NONE } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
+import { missingFrom, outOfRange, unequal, unexpectedIn } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
 import { counted } from '../lib/wording.ts';
 import { ENDS, type JobRow, type LeaseRow, type Ledger } from './ledger.ts';
@@ -54,9 +56,19 @@ export class OutcomeChecker {
     const state = row?.state ?? 'unknown';
     const isPossible = submission !== undefined && submission.possible !== NONE;
     if (!isPossible && (row !== undefined || effects.length > 0))
-      this.#add('unasked-job', subject, `job ${id} exists, although no submission of it succeeded`);
+      this.#add(
+        'unasked-job',
+        subject,
+        `job ${id} exists, although no submission of it succeeded`,
+        unexpectedIn('the jobs in the ledger', id),
+      );
     if (effects.length > 1)
-      this.#add('double-effect', subject, `job ${id} took effect ${counted(effects.length, 'time')}`);
+      this.#add(
+        'double-effect',
+        subject,
+        `job ${id} took effect ${counted(effects.length, 'time')}`,
+        outOfRange(effectsSubject(id), { max: 1 }, effects.length),
+      );
     this.#checkCancel(subject, state);
     if (submission === undefined || !this.#isAcknowledged(submission.ok)) return;
     this.acknowledged++;
@@ -66,10 +78,16 @@ export class OutcomeChecker {
         'lost-job',
         subject,
         `job ${id} was acknowledged, but ${row === undefined ? 'the ledger does not list it' : 'is done without any effect'}`,
+        row === undefined ? missingFrom('the jobs in the ledger', id) : unequal(effectsSubject(id), 1, 0),
       );
     else if (!ENDS.includes(state)) this.#checkOpen(subject, state);
     else if (!this.#mayEndAs(state, submission))
-      this.#add('wrong-end', subject, `job ${id} ended as ${state} without a cause`);
+      this.#add(
+        'wrong-end',
+        subject,
+        `job ${id} ended as ${state} without a cause`,
+        this.#endMismatch(submission, state),
+      );
   }
 
   #isAcknowledged(op: number): boolean {
@@ -84,15 +102,29 @@ export class OutcomeChecker {
     const isGivenUp = isCancelled || state === 'cancelled' || state === 'dead';
     if (!isGivenUp || effects.length === 0) return;
     const what = isCancelled ? 'was cancelled' : `is ${state}`;
-    this.#add('unwanted-effect', subject, `job ${id} ${what} but took effect`);
+    this.#add(
+      'unwanted-effect',
+      subject,
+      `job ${id} ${what} but took effect`,
+      unequal(effectsSubject(id), 0, effects.length),
+    );
   }
 
   #checkOpen(subject: Subject, state: string): void {
     const { history, endedByNs } = this.#input;
     const acknowledgedNs = history.timeNsAt(history.pairOf(subject.submission!.ok));
     const text = `job ${subject.id} is ${state}, and no job has made progress for a long time`;
-    if (acknowledgedNs <= endedByNs) this.#add('unfinished-job', subject, text);
+    if (acknowledgedNs <= endedByNs)
+      this.#add('unfinished-job', subject, text, this.#endMismatch(subject.submission!, state));
     else this.early++;
+  }
+
+  #endMismatch(submission: Submission, state: string): Mismatch {
+    return {
+      subject: `the state of job ${submission.spec.id}`,
+      expected: { kind: 'one-of', values: ENDS.filter((end) => this.#mayEndAs(end, submission)) },
+      observed: { kind: 'value', value: state },
+    };
   }
 
   #mayEndAs(state: string, { spec }: Submission): boolean {
@@ -103,7 +135,7 @@ export class OutcomeChecker {
     return cancel !== undefined && cancel.possible !== NONE;
   }
 
-  #add(type: string, { id, submission, effects }: Subject, message: string): void {
+  #add(type: string, { id, submission, effects }: Subject, message: string, mismatch: Mismatch): void {
     const { history, requests, read, findings } = this.#input;
     findings.add(type, () => {
       const ops = [decisiveOf(submission), decisiveOf(requests.cancels.get(id)), read.op];
@@ -111,9 +143,13 @@ export class OutcomeChecker {
       const attempts = known.filter((op) => op !== read.op);
       const steps = attempts.map((op) => `${describeOp(history, op)} ${OUTCOMES[history.outcomeOf(op)]}.`);
       const done = effects.map(({ token, node }) => `It took effect on worker ${node} with token ${token}.`);
-      return { message, steps: [...steps, ...done], ops: known, detail: { job: id } };
+      return { message, mismatch, steps: [...steps, ...done], ops: known, detail: { job: id } };
     });
   }
+}
+
+function effectsSubject(id: string): string {
+  return `the number of effects of job ${id}`;
 }
 
 /**

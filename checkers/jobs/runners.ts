@@ -3,7 +3,9 @@
  * action. Once a newer lease of a job has acted, no older one may, however long its worker was paused or
  * partitioned.
  */
+
 import { type Anomaly, type FaultRecord, type LogLine, parseLogEvent } from '../../src/index.ts';
+import { outOfRange } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
 import { msOf } from '../lib/wording.ts';
 import { areNumbers, areTexts } from './ledger.ts';
@@ -62,6 +64,11 @@ export function checkRunners(
     if (other !== undefined) {
       findings.add('two-runners', () => ({
         message: `job ${act.job} continued on ${line.node} after ${other.line.node} had taken it over`,
+        mismatch: outOfRange(
+          `the lease token with which ${line.node} worked on job ${act.job}`,
+          { min: other.token },
+          act.token,
+        ),
         steps: [describeAct(other.line, other), describeAct(line, act)],
         ops: [],
         atNs: line.timeNs,

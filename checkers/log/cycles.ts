@@ -5,7 +5,9 @@
  * message is polled after its sender's timestamp, and both orders agree with the timestamps. The cycle search
  * is shared with the transaction checkers.
  */
+
 import type { AnomalyEdge } from '../../src/index.ts';
+import { inWords } from '../lib/expectations.ts';
 import { boundaryOf } from '../lib/transactions/consistency-models.ts';
 import type { Cycle, CycleStep } from '../lib/transactions/cycle-kinds.ts';
 import { findCycles } from '../lib/transactions/cycles.ts';
@@ -29,6 +31,11 @@ function explain(subject: Subject, { kind, steps }: Cycle) {
       ops,
       message: messageOf(subject, steps.find(({ type }) => type === EDGE.wr)!),
       claim: `operations ${[...indices, indices[0]].join(' -> ')} form a dependency cycle`,
+      mismatch: inWords(
+        'the order of the operations',
+        'an order in which each message is sent before it is polled',
+        `a cycle: ${[...indices, indices[0]].map((index) => `op ${index}`).join(' before ')}`,
+      ),
       steps: edges.map(({ why }) => why),
       rulesOut: boundaryOf([kind]).not,
       detail: { cycle: indices },

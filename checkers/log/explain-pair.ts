@@ -1,5 +1,7 @@
 /** Explains two messages sent or polled out of order, by one operation or by two operations of a process. */
-import { NONE } from '../../src/index.ts';
+
+import { type Mismatch, NONE } from '../../src/index.ts';
+import { inWords, missingFrom, unexpectedIn } from '../lib/expectations.ts';
 import type { MessageRows } from './log-table.ts';
 import type { Subject } from './subject.ts';
 
@@ -47,6 +49,7 @@ export function explainPair(subject: Subject, pair: WrongPair) {
     message: second,
     ops: [firstOp, secondOp, ...proofs, ...(between?.proofs ?? [])],
     claim: `${explainer.op(secondOp)} ${did} ${wrong}`,
+    mismatch: pairMismatch(subject, pair, between),
     steps: [
       `In the log, ${explainer.value(first)} is at position ${from}, and ${explainer.value(second)} at position ${to}.`,
       ...(between === undefined
@@ -62,6 +65,29 @@ export function explainPair(subject: Subject, pair: WrongPair) {
       ...(between === undefined ? {} : { leftOut: table.messages.valueOf(between.message) }),
     },
   });
+}
+
+function pairMismatch(
+  { table, explainer }: Subject,
+  { rows, before, row }: WrongPair,
+  between: LeftOut | undefined,
+): Mismatch {
+  const isPoll = rows === table.polls;
+  const [op, first, second] = [
+    explainer.op(rows.op.at(row)),
+    explainer.at(rows, before),
+    explainer.at(rows, row),
+  ];
+  if (between === undefined)
+    return inWords(
+      `the message that ${op} ${isPoll ? 'polled' : 'sent'} after ${first}`,
+      'a message later in the log',
+      second,
+    );
+  const skipped = table.messages.valueOf(between.message);
+  return isPoll
+    ? missingFrom(`the messages that the consumer polled between ${first} and ${second}`, skipped)
+    : unexpectedIn(`the log between ${first} and ${second}`, skipped);
 }
 
 /** Other operations needed to prove the position of a row's message. */

@@ -1,6 +1,8 @@
 /** Formats operations and messages for the checker's explanations, and builds its anomalies. */
-import type { Anomaly, History } from '../../src/index.ts';
+
+import type { Anomaly, History, Mismatch } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
+import { missingFrom, unexpectedIn } from '../lib/expectations.ts';
 import { formatValue } from '../lib/findings.ts';
 import type { LogTable, MessageRows } from './log-table.ts';
 
@@ -13,6 +15,7 @@ export interface Argument {
   readonly ops: readonly number[];
   /** The explanation, without the key, which is prepended. */
   readonly claim: string;
+  readonly mismatch: Mismatch;
   readonly steps: readonly string[];
   readonly rulesOut?: readonly string[];
   readonly detail: object;
@@ -48,10 +51,25 @@ export class Explainer {
     return offset < 0 ? value : `${value} at offset ${this.#table.largeOffsets.shown(offset)}`;
   }
 
-  evidence({ message, ops, claim: text, steps, rulesOut, detail }: Argument): Evidence {
+  /** The mismatch of a poll that returned a message which it must not return. */
+  forbidden(reader: number, message: number): Mismatch {
+    const { messages } = this.#table;
+    const subject = `the messages of key ${messages.keyNameOf(message)} that ${this.op(reader)} polled`;
+    return unexpectedIn(subject, messages.valueOf(message));
+  }
+
+  /** The mismatch of a committed message that no poll returned. */
+  undelivered(message: number): Mismatch {
+    const { messages } = this.#table;
+    const subject = `the messages of key ${messages.keyNameOf(message)} that consumers received`;
+    return missingFrom(subject, messages.valueOf(message));
+  }
+
+  evidence({ message, ops, claim: text, mismatch, steps, rulesOut, detail }: Argument): Evidence {
     const key = this.#table.messages.keyNameOf(message);
     return {
       message: `key ${key}: ${text}`,
+      mismatch,
       steps,
       ops: inOrder(ops.map((op) => this.#table.index.at(op))),
       key,

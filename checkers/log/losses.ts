@@ -46,6 +46,7 @@ function explainLost(subject: Subject, message: number, row: number) {
     claim:
       `${explainer.op(table.writerOf(message))} sent message ${explainer.value(message)}, which no consumer received, although ` +
       `${explainer.operation(reader)} polled the later message ${explainer.at(polls, row)}`,
+    mismatch: explainer.undelivered(message),
     steps: [
       `${explainer.value(message)} was committed, and is at position ${positions.last[message]}, according to ${observedBy}.`,
       `Message ${explainer.value(polls.message.at(row))} is at position ${positions.ofRow(polls, row)}, and was polled.`,
@@ -65,6 +66,7 @@ function explainUnseen(subject: Subject, message: number, drain: Drain) {
     claim:
       `${explainer.op(writer)} sent message ${explainer.value(message)}, which no consumer received, ` +
       `although ${drained} polled to the end`,
+    mismatch: explainer.undelivered(message),
     steps: [
       `${explainer.value(message)} was acknowledged to ${explainer.operation(writer)}.`,
       `After the last send, ${drained} polled, with the key assigned by ` +

@@ -1,5 +1,7 @@
 /** Checks that offsets and messages correspond one to one. */
+
 import { NONE } from '../../src/index.ts';
+import { inWords } from '../lib/expectations.ts';
 import type { MessageRows } from './log-table.ts';
 import type { Subject } from './subject.ts';
 
@@ -47,6 +49,12 @@ function explainInconsistent(subject: Subject, observation: Observation, other: 
     claim:
       `${explainer.op(ops[1]!)} has ${explainer.value(message)} at offset ${offset}, where ` +
       `${explainer.operation(ops[0]!)} has ${explainer.value(other)}`,
+    mismatch: inWords(
+      `the message at offset ${offset}`,
+      'the same message for every operation',
+      `${explainer.value(other)} in ${explainer.operation(ops[0]!)}, but ` +
+        `${explainer.value(message)} in ${explainer.operation(ops[1]!)}`,
+    ),
     steps: [`At offset ${offset}, ${did}.`, `At the same offset, ${also}.`],
     detail: { offset, values: [other, message].map((each) => subject.table.messages.valueOf(each)) },
   });
@@ -65,6 +73,11 @@ function explainDuplicate(subject: Subject, message: number) {
     message,
     ops: [...observations.map(({ rows, row }) => rows.op.at(row)), ...proof],
     claim: `message ${explainer.value(message)} was sent once, but appears at offsets ${offsets.join(' and ')}`,
+    mismatch: inWords(
+      `the offsets of message ${explainer.value(message)}`,
+      'one offset',
+      `offsets ${offsets.join(' and ')}`,
+    ),
     steps: observations.map((each, i) => `At offset ${offsets[i]}, ${describeAction(subject, each)}.`),
     detail: { value: table.messages.valueOf(message), offsets },
   });

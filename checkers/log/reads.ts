@@ -41,6 +41,7 @@ function explainAborted(subject: Subject, row: number, writer: number): Evidence
     message,
     ops: [writer, reader],
     claim: `${explainer.op(reader)} polled ${explainer.value(message)}, although its send, ${explainer.operation(writer)}, had failed`,
+    mismatch: explainer.forbidden(reader, message),
     steps: [
       `${capital(explainer.operation(writer))} sent ${explainer.value(message)} and failed, so it did not take effect.`,
       `${capital(explainer.operation(reader))} polled ${explainer.at(polls, row)}.`,
@@ -59,6 +60,7 @@ function explainPrecommitted(subject: Subject, row: number): Evidence {
     message,
     ops: [reader],
     claim: `${explainer.op(reader)} polled ${explainer.value(message)}, which it had sent itself and not yet committed`,
+    mismatch: explainer.forbidden(reader, message),
     steps: [
       `${capital(explainer.operation(reader))} sent ${explainer.value(message)}, and polled ${explainer.at(polls, row)} before its end.`,
       'Consumers see only what is committed, and a transaction commits at its end.',
@@ -77,6 +79,7 @@ function explainUnwritten(subject: Subject, row: number, writer: number): Eviden
     message,
     ops: writer === NONE ? [reader] : [reader, writer],
     claim: `${explainer.op(reader)} polled ${explainer.value(message)}, which had not been sent`,
+    mismatch: explainer.forbidden(reader, message),
     steps: [
       `${capital(explainer.operation(reader))} polled ${explainer.at(polls, row)}.`,
       writer === NONE

@@ -1,6 +1,8 @@
 /** Explains a mutual exclusion violation: which processes held the lock, and over what minimum intervals. */
+
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
 import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { outOfRange } from '../lib/expectations.ts';
 import { listed } from '../lib/wording.ts';
 import type { Hold } from './holds.ts';
 
@@ -34,6 +36,11 @@ export function explainOverlap({ history, overlap, permits }: Overlap): Omit<Ano
   const allowed = permits === 1 ? 'one' : String(permits);
   return {
     message: `${keyPrefix(key)}${holders}, and only ${allowed} can hold it at a time`,
+    mismatch: outOfRange(
+      `the number of holds of the lock at ${at(last.from)}`,
+      { max: permits },
+      overlap.length,
+    ),
     steps: [...steps, `So at ${at(last.from)} it was held ${timesText(overlap.length)}.`],
     ops: inOrder(overlap.map(({ acquire }) => acquire)),
     ...(key === undefined ? {} : { key }),

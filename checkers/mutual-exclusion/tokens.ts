@@ -1,6 +1,8 @@
 /** Checks that fencing tokens are unique, increase in real-time order, and are enforced by the resource. */
+
 import type { Anomaly, History, Key } from '../../src/index.ts';
 import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { inWords, outOfRange } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
 import { Largest, type Stamped } from './largest.ts';
 
@@ -68,7 +70,12 @@ export class Tokens {
   #duplicate(owner: number, { index, token }: Stamped): Omit<Anomaly, 'type'> {
     const message = `${this.#who(owner)} and ${this.#who(index)} both got the token ${token}`;
     const steps = [`Both got ${token}, so the resource cannot tell one holder from the other.`];
-    return this.#anomaly([owner, index], { message, steps, detail: { tokens: [token, token] } });
+    const mismatch = inWords(
+      `the fencing tokens of operations ${owner} and ${index}`,
+      'two different tokens',
+      `${token} for both`,
+    );
+    return this.#anomaly([owner, index], { message, mismatch, steps, detail: { tokens: [token, token] } });
   }
 
   #inverted(before: Stamped, after: Stamped, did: string): Omit<Anomaly, 'type'> {
@@ -80,6 +87,11 @@ export class Tokens {
     const began = `Operation ${after.index} began after that, at ${at(after.index)}`;
     return this.#anomaly([before.index, after.index], {
       message,
+      mismatch: outOfRange(
+        `the fencing token of operation ${after.index}`,
+        { min: before.token },
+        after.token,
+      ),
       steps: [
         `Operation ${before.index} had token ${before.token} and completed at ${at(end)}.`,
         `${began}, and had the smaller token ${after.token}.`,
@@ -90,7 +102,7 @@ export class Tokens {
 
   #anomaly(
     ops: readonly number[],
-    parts: Pick<Anomaly, 'message' | 'steps' | 'detail'>,
+    parts: Pick<Anomaly, 'message' | 'mismatch' | 'steps' | 'detail'>,
   ): Omit<Anomaly, 'type'> {
     const key = this.#history.keyAt(ops[0]!);
     const message = `${keyPrefix(key)}${parts.message}`;

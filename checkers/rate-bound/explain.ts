@@ -1,6 +1,8 @@
 /** Explains rate limiter violations. */
+
 import type { Anomaly, History } from '../../src/index.ts';
 import { describeOp, keyPrefix } from '../lib/describe-op.ts';
+import { inWords, outOfRange } from '../lib/expectations.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import { boundText, type Limiter } from './bound.ts';
 import type { OverGrant } from './over-grants.ts';
@@ -36,6 +38,11 @@ export function explainOverGrant({ requests, bound }: Limiter, found: OverGrant)
     message:
       `${prefix}${permits} ${granted === 1 ? 'was' : 'were'} granted within ${span}, from ${secondsText(fromNs)} to ` +
       `${secondsText(toNs)}, and the bound of ${boundText(bound)} allows ${allowanceText(allowed, granted)}`,
+    mismatch: outOfRange(
+      `the number of permits granted within ${span}`,
+      { max: Number(allowanceText(allowed, granted)) },
+      Number(amount(granted)),
+    ),
     steps: [
       `${counted(ops.length, 'request')} began and ended within these ${span}, and received ${permits} in total.`,
       bound.kind === 'bucket'
@@ -58,6 +65,11 @@ export function explainDenial(history: History, { requests, bound }: Limiter, fo
     message:
       `${keyPrefix(requests.key)}${describeOp(history, index)} asked for ${wanted} and got ${got}, ` +
       `although at least ${amount(left)} remained`,
+    mismatch: inWords(
+      `the permits granted to ${describeOp(history, index)}`,
+      `${wanted}, as at least ${amount(left)} remained`,
+      amount(requests.granted[request]!),
+    ),
     steps: [
       'Assume that every recent or concurrent request was granted as much as it can have been.',
       `Even then, the bound of ${boundText(bound)} leaves ${amount(left)} throughout this request.`,
@@ -75,6 +87,11 @@ export function explainExcessGrant(history: History, { requests }: Limiter, requ
     message:
       `${keyPrefix(requests.key)}${describeOp(history, index)} asked for ${amount(requests.asked[request]!)} ` +
       `and was granted ${amount(requests.granted[request]!)}`,
+    mismatch: outOfRange(
+      `the permits granted to ${describeOp(history, index)}`,
+      { max: requests.asked[request]! },
+      requests.granted[request],
+    ),
     ops: [index],
     ...(requests.key === undefined ? {} : { key: requests.key }),
   };

@@ -10,6 +10,7 @@ import {
   type WeakerPromise,
 } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
+import { inWords } from '../lib/expectations.ts';
 import { abridged, clockFor, counted, fitting, listed } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
 import { adviceSentences, faultName, suspectFaults } from './advice.ts';
@@ -108,6 +109,25 @@ const SENTENCES = {
     `this record and id ${w.otherId} both have the unique value ${w.got}, as ${w.against} and ${w.culprit} show`,
 } as const;
 
+/** What the culprit should have done, and what it did. Several results may be right, so both are words. */
+const SIDES: Readonly<
+  Record<Diagnosis['form'], (w: Words) => readonly [expected: string, observed: string]>
+> = {
+  missing: () => ['the record', 'not found'],
+  replaced: () => ['a new id', 'the id of an existing record'],
+  returned: () => ['not found', 'the record'],
+  old: (w) => [`${w.had}, or a later value`, w.got],
+  outdated: (w) => [`a rejection, as ${w.got} was outdated`, 'success'],
+  winners: () => ['at most one success of two updates of one version', 'two successes'],
+  rejected: (w) => ['no value of a failed write', w.got],
+  unwritten: (w) => ['a value that a client wrote', w.got],
+  unordered: (w) => ['a result that some order of the operations explains', `it ${w.result}`],
+  copied: (w) => ['one record of one create', `this record, and id ${w.otherId}`],
+  reused: () => ['a different id for each create', 'one id for two creates'],
+  repeated: () => ['the record once', 'the record more than once'],
+  shared: (w) => [`at most one record with ${w.got}`, `this record, and id ${w.otherId}`],
+};
+
 const VALUE_CHARS_MAX = 40;
 const LEGEND = '(each write has its own number, and #N is the value of write N)';
 
@@ -155,12 +175,14 @@ export function explain(
   };
   const message = fitting(
     ...[describeOp, briefOp].map(
-      (name) => `${resource.name} id ${id}: ${contradiction(history, finding, name)}`,
+      (name) => `${resource.name} id ${id}: ${SENTENCES[finding.form](wordsOf(history, finding, name))}`,
     ),
   );
   const isMissed = MISSED_EFFECTS.has(finding.type) && against !== undefined && !isObservation(against);
+  const words = wordsOf(history, finding, describeOp);
   return {
     message,
+    mismatch: inWords(`${resource.name} id ${id} in ${words.culprit}`, ...SIDES[finding.form](words)),
     steps,
     ops,
     detail,
@@ -179,11 +201,11 @@ function completedOp(history: History, { op, end }: Access): number {
   return end === NEVER ? op : history.pairOf(end);
 }
 
-function contradiction(history: History, finding: Finding, name: typeof describeOp): string {
-  const { form, culprit, against = culprit, field, otherId = '' } = finding;
+function wordsOf(history: History, finding: Finding, name: typeof describeOp): Words {
+  const { culprit, against = culprit, field, otherId = '' } = finding;
   const value = ({ fields }: Pick<Access, 'fields'>): string =>
     field === undefined ? '' : `${field} ${markText(finding.mark ?? fields![field]!)}`;
-  return SENTENCES[form]({
+  return {
     culprit: name(history, completedOp(history, culprit)),
     against: name(history, completedOp(history, against)),
     got: value(culprit.ifMatch ?? culprit),
@@ -191,7 +213,7 @@ function contradiction(history: History, finding: Finding, name: typeof describe
     otherId,
     result: resultText(culprit),
     wrote: !isObservation(against),
-  });
+  };
 }
 
 function resultText(access: Access): string {

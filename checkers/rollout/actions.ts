@@ -2,6 +2,8 @@
  * Checks the actions taken on members, step by step. Each step records the other members' state at that
  * moment, so the operator is blamed only for its own actions and not for crashed nodes.
  */
+import type { Mismatch } from '../../src/index.ts';
+import { inWords, missingFrom, outOfRange, unequal, unexpectedIn } from '../lib/expectations.ts';
 import { listed } from '../lib/wording.ts';
 
 /** One entry of the result of `trail`. */
@@ -26,6 +28,7 @@ export interface Step {
 export interface Violation {
   readonly type: 'below-quorum' | 'doubled-member' | 'lost-volume' | 'two-operators' | 'untrue-event';
   readonly message: string;
+  readonly mismatch: Mismatch;
   readonly step: Step;
 }
 
@@ -65,6 +68,7 @@ export class ActionChecker {
         'two-operators',
         step,
         `${by} acted (${did} ${member}) while ${this.#leader ?? 'no operator'} held the lease`,
+        unequal(`the holder of the lease when ${by} acted`, by, this.#leader ?? null),
       );
     this.#actions.add(`${did} ${member}`);
     const claimed = { 'say-added': 'add', 'say-removed': 'remove' }[did as string];
@@ -73,6 +77,7 @@ export class ActionChecker {
         'untrue-event',
         step,
         `an event says that ${member} was ${did.slice('say-'.length)}, which did not happen`,
+        missingFrom('the actions before the event', `${claimed} ${member}`),
       );
     if (did === 'add') this.#add(step);
     if (did === 'remove') this.#remove(step);
@@ -83,13 +88,19 @@ export class ActionChecker {
         'lost-volume',
         step,
         `the volume of ${member} was deleted, although the member was not decommissioned`,
+        inWords(`the volume of ${member}`, 'kept until the member is decommissioned', `deleted by ${by}`),
       );
   }
 
   #add(step: Step): void {
     const { member } = step;
     if (this.#there.has(member))
-      this.#find('doubled-member', step, `${member} was added, but already exists`);
+      this.#find(
+        'doubled-member',
+        step,
+        `${member} was added, but already exists`,
+        unexpectedIn(`the members before ${member} was added`, member),
+      );
     this.#there.add(member);
     this.#away.delete(member);
     this.#retired.delete(member);
@@ -111,10 +122,15 @@ export class ActionChecker {
       'below-quorum',
       step,
       `${by} removed ${member}, which left ${left} of ${voters.length} voters ready`,
+      outOfRange(
+        `the number of ready voters after the removal of ${member}`,
+        { min: Math.floor(voters.length / 2) + 1 },
+        ready.length,
+      ),
     );
   }
 
-  #find(type: Violation['type'], step: Step, message: string): void {
-    this.violations.push({ type, message: `revision ${step.revision}: ${message}`, step });
+  #find(type: Violation['type'], step: Step, message: string, mismatch: Mismatch): void {
+    this.violations.push({ type, message: `revision ${step.revision}: ${message}`, mismatch, step });
   }
 }

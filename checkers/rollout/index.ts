@@ -26,7 +26,16 @@ import { type Response, type Skipped, skippingMalformed } from '../lib/malformed
 import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import { ActionChecker, isActionLog, type Step } from './actions.ts';
-import { BROKEN, claimsDone, falseClaimOf, gapOf, type Observation, observationOf } from './observation.ts';
+import {
+  BROKEN,
+  claimsDone,
+  falseClaimMismatch,
+  falseClaimOf,
+  gapMismatch,
+  gapOf,
+  type Observation,
+  observationOf,
+} from './observation.ts';
 
 export type { Step } from './actions.ts';
 export { BROKEN, type Observation, observationOf, type SeenMember } from './observation.ts';
@@ -160,6 +169,7 @@ function check(
   if (gap !== undefined && isLate && !isUnreachable && !skipped.follows(last.index))
     findings.add('not-settled', () => ({
       message: `${gap}, ${Math.round(waitedMs) / 1000} s after the last fault and the last spec change`,
+      mismatch: gapMismatch(last.observation),
       ops: [last.index],
       detail: last.observation,
     }));
@@ -200,7 +210,12 @@ function checkStatusClaims(history: History, seen: readonly Seen[], findings: Fi
     const falseClaim = falseClaimOf(observation);
     if (falseClaim === undefined) continue;
     const message = `${describeOp(history, index)} shows that ${falseClaim}`;
-    findings.add('untrue-status', () => ({ message, ops: [index], detail: observation }));
+    findings.add('untrue-status', () => ({
+      message,
+      mismatch: falseClaimMismatch(observation),
+      ops: [index],
+      detail: observation,
+    }));
   }
 }
 
@@ -219,8 +234,8 @@ function checkActions(history: History, { trail, hadTwoMembers, seen }: Scanned,
   if (!isActionLog(steps)) return 0;
   const checker = new ActionChecker({ hadTwoMembers, otherDatabases: otherDatabases(steps, seen) });
   for (const step of steps) checker.take(step);
-  for (const { type, message, step } of checker.violations)
-    findings.add(type, () => ({ message, ops: [trail], detail: step }));
+  for (const { type, message, mismatch, step } of checker.violations)
+    findings.add(type, () => ({ message, mismatch, ops: [trail], detail: step }));
   return steps.length;
 }
 

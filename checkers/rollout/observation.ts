@@ -1,4 +1,6 @@
 /** A point-in-time snapshot of a cluster, as returned by `observe`. */
+import type { Mismatch } from '../../src/index.ts';
+import { inWords, unequal } from '../lib/expectations.ts';
 import { counted } from '../lib/wording.ts';
 
 /** A member's name, version and readiness. */
@@ -65,12 +67,53 @@ export function falseClaimOf(seen: Observation): string | undefined {
   return gap === undefined ? undefined : `the cluster is reported as reconciled, but ${gap}`;
 }
 
+/** The version that every member must run. */
+function dueVersion({ wanted, said: status }: Observation): string {
+  return (String(wanted.version).endsWith(BROKEN) && status.rolledBackTo) || wanted.version;
+}
+
+/** Every deviation from the desired state, because the first one may be the least telling. */
+export function gapMismatch(seen: Observation): Mismatch {
+  const { wanted, members, volumes, migrations = [] } = seen;
+  const due = dueVersion(seen);
+  // Until the operator reports its rollback, the version to return to is not known.
+  const isRollbackDue = String(due).endsWith(BROKEN) && !claimsDone(seen);
+  const facts: (readonly [name: string, expected: unknown, observed: unknown])[] = [
+    ['members', wanted.size, members.length],
+    ['ready', wanted.size, members.filter(([, , isReady]) => isReady).length],
+    [
+      `at version ${due}`,
+      isRollbackDue ? 0 : wanted.size,
+      members.filter(([, version]) => version === due).length,
+    ],
+    ['volumes', wanted.size, volumes.length],
+    ['listed twice', 0, members.length - new Set(members.map(([member]) => member)).size],
+    ['incomplete migrations', 0, migrations.filter(([, isComplete]) => !isComplete).length],
+    ['reported as reconciled', true, claimsDone(seen)],
+  ];
+  const shown = facts.filter(([, expected, observed], i) => i === 0 || expected !== observed);
+  const side = (column: 1 | 2): object => Object.fromEntries(shown.map((fact) => [fact[0], fact[column]]));
+  return unequal('the state of the cluster', side(1), side(2));
+}
+
+export function falseClaimMismatch(seen: Observation): Mismatch {
+  const { wanted, said: status } = seen;
+  if (status.rolledBackTo !== wanted.version)
+    return { ...gapMismatch(seen), subject: 'the cluster that is reported as reconciled' };
+  return inWords(
+    'the target of the rollback',
+    `a version other than ${wanted.version}`,
+    `version ${wanted.version}`,
+  );
+}
+
 /** The part of `gapOf` that covers membership and versions. */
-function memberGapOf({ wanted, members, said: status }: Observation): string | undefined {
+function memberGapOf(seen: Observation): string | undefined {
+  const { wanted, members } = seen;
   if (new Set(members.map(([member]) => member)).size < members.length) return 'a member is listed twice';
   if (members.length !== wanted.size)
     return `the cluster has ${counted(members.length, 'member')} instead of ${wanted.size}`;
-  const due = (String(wanted.version).endsWith(BROKEN) && status.rolledBackTo) || wanted.version;
+  const due = dueVersion(seen);
   const old = members.find(([, version]) => version !== due);
   return old === undefined ? undefined : `${old[0]} has version ${old[1]} instead of ${due}`;
 }

@@ -18,12 +18,14 @@ import {
   type Examined,
   type History,
   isFaultOfKind,
+  type Mismatch,
   NS_PER_MS,
   NS_PER_S,
   TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { inOrder } from '../lib/describe-op.ts';
+import { inWords, outOfRange } from '../lib/expectations.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
@@ -97,12 +99,13 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
   for (const read of parsed.reads) {
     const plan = parsed.plans.get(read.id);
     if (plan === undefined) continue;
-    const add: Add = (type, message, dueS) => {
+    const add: Add = (type, message, mismatch, dueS) => {
       // Report once; every later read would show it too.
       if (known.has(`${type} ${read.id}`)) return;
       known.add(`${type} ${read.id}`);
       findings.add(type, () => ({
         message: `schedule ${read.id} ${message}`,
+        mismatch: { ...mismatch, subject: `schedule ${read.id}: ${mismatch.subject}` },
         ops: inOrder([plan.op, read.op]),
         // The read may come much later than the run that went wrong.
         detail: {
@@ -119,6 +122,7 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
       add(
         'early-run',
         `ran about ${Math.round(early - clock(endNs))} s too early: a read already shows the run due ${at(early)}`,
+        inWords('the time of a run', at(early), `by ${at(clock(endNs))}`),
       );
     const beginNs = history.timeNsAt(read.op);
     if (beginNs < settledNs) continue;
@@ -128,6 +132,7 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
       add(
         'late-run',
         `is ${Math.round(lateS)} s behind with no fault active: its runs are complete only until ${at(read.output.untilS)}`,
+        outOfRange('the delay', { max: BOUND_S }, Math.ceil(10 * lateS) / 10, 's'),
       );
   }
   const scope = `${counted(parsed.reads.length, 'read')} of ${counted(parsed.plans.size, 'schedule')}`;
@@ -153,7 +158,7 @@ function clockOf(history: History, { plans }: Parsed): ((timeNs: number) => numb
 }
 
 /** `dueS`: the scheduled time of the run, in Unix seconds. */
-type Add = (type: string, message: string, dueS?: number) => void;
+type Add = (type: string, message: string, mismatch: Mismatch, dueS?: number) => void;
 
 /** Formats Unix seconds as a time of the history, as the faults and charts have it. */
 type TimeText = (unixS: number) => string;
@@ -170,12 +175,25 @@ function checkRuns(
   const due = everyS === null ? `once, ${at(firstS)}` : `every ${everyS} s, starting ${at(firstS)}`;
   // The responses have Unix times.
   const run = (unixS: number): string => `${at(unixS)} (in Unix time, at ${unixS})`;
+  const countAt = (unixS: number, min: number | undefined, max: number): Mismatch =>
+    outOfRange(
+      `the number of runs due ${at(unixS)}`,
+      min === undefined ? { max } : { min, max },
+      runs.filter((each) => each === unixS).length,
+    );
   for (const [i, atS] of runs.entries()) {
     const isAgain = i > 0 && (everyS === null || atS === runs[i - 1]);
-    if (isAgain && atS === runs[i - 1]) add('doubled-run', `repeated the run due ${run(atS)}`, atS);
-    else if (isAgain) add('doubled-run', `should run only once, but ran again ${run(atS)}`, atS);
+    if (isAgain && atS === runs[i - 1])
+      add('doubled-run', `repeated the run due ${run(atS)}`, countAt(atS, undefined, 1), atS);
+    else if (isAgain)
+      add(
+        'doubled-run',
+        `should run only once, but ran again ${run(atS)}`,
+        outOfRange('the number of runs', { max: 1 }, runs.length),
+        atS,
+      );
     else if (atS < firstS || (everyS !== null && (atS - firstS) % everyS !== 0))
-      add('unplanned-run', `ran ${run(atS)}, but should run ${due}`, atS);
+      add('unplanned-run', `ran ${run(atS)}, but should run ${due}`, countAt(atS, 0, 0), atS);
   }
   const known = new Set(runs);
   const stepS = everyS ?? Infinity;
@@ -184,6 +202,7 @@ function checkRuns(
     add(
       'skipped-run',
       `skipped the run due ${run(atS)}, yet reports all runs complete until ${at(output.untilS)}`,
+      countAt(atS, 1, 1),
       atS,
     );
     return;

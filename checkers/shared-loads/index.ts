@@ -19,6 +19,7 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
+import { outOfRange } from '../lib/expectations.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { optional, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
@@ -143,6 +144,7 @@ class Repeats {
     if (this.#hasHit || this.#reloads.length <= RELOADS_MAX) return;
     findings.add('nothing-kept', () => ({
       message: `${this.#reloads.length} reads reloaded a value that had just been read, and none was a cache hit`,
+      mismatch: outOfRange(`the cache hits among ${this.#reloads.length} repeated reads`, { min: 1 }, 0),
       ops: this.#reloads.at(-1)!,
     }));
   }
@@ -165,6 +167,11 @@ function explained(reads: readonly Read[], { node, value }: ResponseValue, loads
     message:
       `${reads.length} concurrent reads got ${formatValue(value)} from ${node}, ` +
       `each with its own load; response latency explains at most ${loadsMax}`,
+    mismatch: outOfRange(
+      `the number of loads behind ${reads.length} concurrent reads on ${node}`,
+      { max: loadsMax },
+      reads.length,
+    ),
     steps: reads.map(({ index, load }) => `Operation ${index} got it from load ${load}.`),
     ops,
   };

@@ -3,6 +3,7 @@
  * system under test, which knows whether it misbehaved, and with other runs of the same experiment. A report
  * must also remain available later.
  */
+
 import {
   type AnomalyTable,
   type Checker,
@@ -10,12 +11,14 @@ import {
   type CheckResult,
   type Examined,
   type History,
+  type Mismatch,
   TRAITS,
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
+import { inWords } from '../lib/expectations.ts';
 import { Findings, validResult } from '../lib/findings.ts';
 import { parseOptions } from '../lib/options.ts';
-import { counted } from '../lib/wording.ts';
+import { counted, listed } from '../lib/wording.ts';
 import { contradictionsIn } from './compare.ts';
 import { type Experiment, isReport, type Report } from './report.ts';
 
@@ -74,20 +77,35 @@ class Archive {
   take(experiment: Experiment, response: unknown, index: number, completion: number): void {
     this.count++;
     if (!isReport(response)) {
-      this.#report('no-report', 'the response is not a report', [index]);
+      this.#report(
+        'no-report',
+        'the response is not a report',
+        [index],
+        inWords(
+          `the response to operation ${index}`,
+          'a report',
+          response === null ? 'none' : 'another value',
+        ),
+      );
       return;
     }
-    for (const { type, message } of contradictionsIn(response, experiment.lies))
-      this.#report(type, message, [index]);
+    for (const { type, message, mismatch } of contradictionsIn(response, experiment.lies))
+      this.#report(type, message, [index], mismatch);
     const { node, number, ...account } = response;
     const text = JSON.stringify(account);
     const first = this.#byExperiment.get(JSON.stringify(experiment));
     if (first === undefined) this.#byExperiment.set(JSON.stringify(experiment), { text, index });
     else if (first.text !== text)
-      this.#report('not-reproducible', `seed ${experiment.seed} gave a different result than before`, [
-        first.index,
-        index,
-      ]);
+      this.#report(
+        'not-reproducible',
+        `seed ${experiment.seed} gave a different result than before`,
+        [first.index, index],
+        inWords(
+          `the report of operation ${index}`,
+          `the same as that of operation ${first.index}`,
+          differenceText(first.text, account),
+        ),
+      );
     this.#byLocation.set(locationOf(response), { text, index, completion });
   }
 
@@ -100,15 +118,30 @@ class Archive {
     const { node, number, ...account } = isReport(response) ? response : ({} as Report);
     if (JSON.stringify(account) === first.text) return;
     const what = isReport(response) ? 'has changed' : 'is gone';
-    this.#report('record-lost', `report ${position.number} of ${position.node} ${what}`, [
-      first.index,
-      index,
-    ]);
+    this.#report(
+      'record-lost',
+      `report ${position.number} of ${position.node} ${what}`,
+      [first.index, index],
+      inWords(
+        `the report that operation ${index} recalled`,
+        `the same as that of operation ${first.index}`,
+        isReport(response) ? differenceText(first.text, account) : 'no report',
+      ),
+    );
   }
 
-  #report(type: string, message: string, ops: readonly number[]): void {
-    this.findings.add(type, () => ({ message, ops }));
+  #report(type: string, message: string, ops: readonly number[], mismatch: Mismatch): void {
+    this.findings.add(type, () => ({ message, mismatch, ops }));
   }
+}
+
+/** A report is too large to quote, so the text names the parts that differ from the earlier one. */
+function differenceText(earlierText: string, account: Readonly<Record<string, unknown>>): string {
+  const earlier: Readonly<Record<string, unknown>> = JSON.parse(earlierText);
+  const parts = Object.keys({ ...earlier, ...account }).filter(
+    (part) => JSON.stringify(earlier[part]) !== JSON.stringify(account[part]),
+  );
+  return `a report that differs in its ${parts.length === 0 ? 'order of fields' : listed(parts)}`;
 }
 
 function locationOf({ node, number }: Pick<Report, 'node' | 'number'>): string {

@@ -3,6 +3,7 @@
  * every requested change exactly once, in revision order.
  */
 
+import { inWords, missingFrom, outOfRange } from '../lib/expectations.ts';
 import { isSettled, type Settling } from '../lib/facts.ts';
 import type { Known, KnownChanges } from '../lib/revisions/known-changes.ts';
 import type { RejectedWatch, Watch } from '../lib/revisions/operations.ts';
@@ -19,6 +20,7 @@ export function checkWatch(watch: Watch, changes: KnownChanges): void {
       return explain.evidence(
         watch,
         `${text}, although operation ${known.by.index} shows that change`,
+        missingFrom(`the revisions of key ${key} that operation ${watch.index} delivered`, revision),
         known.by.index,
       );
     });
@@ -32,24 +34,47 @@ function checkEvents(watch: Watch, changes: KnownChanges): ReadonlySet<Known> {
   let latest = watch.from;
   for (const event of watch.events) {
     const [revision, key] = event;
-    const report = (type: string, why: string) =>
+    const report = (type: string, why: string, expected: string) =>
       findings.add(type, () =>
-        explain.evidence(watch, `delivered revision ${revision} of key ${key} ${why}`),
+        explain.evidence(
+          watch,
+          `delivered revision ${revision} of key ${key} ${why}`,
+          inWords(
+            `an event of operation ${watch.index}`,
+            expected,
+            `revision ${revision} of key ${key}${type === 'duplicate-event' ? ' again' : ''}`,
+          ),
+        ),
       );
     const known = changes.find(event);
-    if (known !== undefined && given.has(known)) report('duplicate-event', 'twice');
-    else if (revision < watch.from) report('unasked-event', `although its start revision is ${watch.from}`);
+    if (known !== undefined && given.has(known))
+      report('duplicate-event', 'twice', 'a change that it has not delivered yet');
+    else if (revision < watch.from)
+      report(
+        'unasked-event',
+        `although its start revision is ${watch.from}`,
+        `revision ${watch.from} or later`,
+      );
     else if (watch.key !== undefined && key !== watch.key)
-      report('unasked-event', `instead of key ${watch.key}`);
-    else if (revision < latest) report('unordered-events', `behind revision ${latest}`);
+      report('unasked-event', `instead of key ${watch.key}`, `a change of key ${watch.key}`);
+    else if (revision < latest)
+      report('unordered-events', `behind revision ${latest}`, `revision ${latest} or later`);
     else if (revision >= watch.next)
-      report('unordered-events', `although its resume revision is ${watch.next}`);
+      report(
+        'unordered-events',
+        `although its resume revision is ${watch.next}`,
+        `a revision before ${watch.next}`,
+      );
     else latest = revision;
     if (known !== undefined) given.add(known);
   }
   if (watch.next < watch.from)
     findings.add('unordered-events', () =>
-      explain.evidence(watch, `has start revision ${watch.from}, but resume revision ${watch.next}`),
+      explain.evidence(
+        watch,
+        `has start revision ${watch.from}, but resume revision ${watch.next}`,
+        outOfRange(`the resume revision of operation ${watch.index}`, { min: watch.from }, watch.next),
+      ),
     );
   return given;
 }
@@ -59,7 +84,17 @@ export function checkRejected(rejected: RejectedWatch, { findings, explain }: Kn
   const { from, compacted } = rejected;
   if (compacted > from) return;
   const text = `was rejected at revision ${from}, although revisions from ${compacted} on were not compacted`;
-  findings.add('false-compaction', () => explain.evidence(rejected, text));
+  findings.add('false-compaction', () =>
+    explain.evidence(
+      rejected,
+      text,
+      inWords(
+        `the response to operation ${rejected.index}`,
+        `the changes from revision ${from} on`,
+        `a rejection: revisions before ${compacted} are compacted`,
+      ),
+    ),
+  );
 }
 
 /** Finds `stalled-watch`: the next change had long been known, and the watch did not reach it. */
@@ -72,7 +107,12 @@ export function checkProgress(watch: Watch, changes: KnownChanges, settling: Set
   const { findings, explain } = changes;
   findings.add('stalled-watch', () => {
     const text = `did not get beyond revision ${watch.from}, though operation ${next.by.index} had shown ${next.change[0]} long before`;
-    return explain.evidence(watch, text, next.by.index);
+    const mismatch = outOfRange(
+      `the resume revision of operation ${watch.index}`,
+      { min: watch.from + 1 },
+      watch.next,
+    );
+    return explain.evidence(watch, text, mismatch, next.by.index);
   });
 }
 

@@ -1,11 +1,12 @@
 /** The results of what the cluster observed, and the history does not show: crashes, health, a standstill. */
 
 import type { NodeExit, NodeHealth } from '../core/cluster.ts';
-import { nestedErrorSuffix } from '../core/crash.ts';
+import { type Crash, nestedErrorSuffix } from '../core/crash.ts';
 import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
 import { TRAITS } from '../core/verdict/anomaly-traits.ts';
+import type { Mismatch } from '../core/verdict/mismatch.ts';
 import type { Anomaly, CheckResult, TimeSpan } from '../core/verdict/verdict.ts';
 import { counted } from '../core/wording.ts';
 import { type TargetKind, traitsOf } from '../target/kinds.ts';
@@ -101,10 +102,26 @@ function exitAnomaly({ node, timeNs, reason, crash }: NodeExit, noun: string): A
     ...TRAITS.exit,
     atNs: timeNs,
     message: `${noun} ${node} exited unexpectedly at ${(timeNs / 1e9).toFixed(3)} s: ${reason}${nestedErrorSuffix(crash)}`,
+    mismatch: exitMismatch(`${noun} ${node}`, crash),
     ops: [],
     ...(crash && { crash }),
     detail: { node, atMs: timeNs / 1e6 },
   };
+}
+
+function exitMismatch(name: string, crash: Crash | undefined): Mismatch {
+  const { exitCode, signal, errorClass, message, source } = crash ?? {};
+  const status = signal ?? (exitCode === undefined ? undefined : `code ${exitCode}`);
+  // The last words of a program that reported no error need not be about its exit, and a log line in JSON
+  // is no phrase.
+  const isError = source !== 'status' && !message?.startsWith('{');
+  const error = isError ? [errorClass, message].filter(Boolean).join(': ') : '';
+  const text = `exited${status === undefined ? '' : ` with ${status}`}${error && `: ${error}`}`;
+  return processMismatch(`the process of ${name}`, 'keeps running', text);
+}
+
+function processMismatch(subject: string, expected: string, observed: string): Mismatch {
+  return { subject, expected: { kind: 'text', text: expected }, observed: { kind: 'text', text: observed } };
 }
 
 /** A passing result says what each node was probed with, because that is all that it covers. */
@@ -121,7 +138,13 @@ export function healthResult(
         ? `at the end of the run, with no fault active, ${noun} ${node} ${problem}`
         : `${noun} ${node} ${failedDeploy}`;
     const detail = { node, atMs: atNs / 1e6 };
-    return [{ type: 'unhealthy', ...TRAITS.unhealthy, message, ops: [], detail, ...(span && { span }) }];
+    const mismatch =
+      failedDeploy === undefined
+        ? processMismatch(`${noun} ${node} at the end of the run`, 'is healthy', problem!)
+        : processMismatch(`${noun} ${node} after a deployment`, 'starts', failedDeploy);
+    return [
+      { type: 'unhealthy', ...TRAITS.unhealthy, message, mismatch, ops: [], detail, ...(span && { span }) },
+    ];
   });
   const open = nodes.flatMap(({ node, inconclusive }) =>
     inconclusive ? `${noun} ${node} ${inconclusive}` : [],

@@ -78,6 +78,11 @@ export function stalledDrainAnomaly(history: History, boundMs: number): Anomaly 
     message:
       `the final polls got no new message for ${seconds(untilNs - fromNs)} from ${seconds(fromNs)} on, ` +
       `and ${invocations.length} attempts to reach the end of the log failed, with no fault active`,
+    mismatch: {
+      subject: `the final polls from ${seconds(fromNs)} on`,
+      expected: { kind: 'text', text: 'a new message, or the end of the log' },
+      observed: { kind: 'text', text: `neither for ${seconds(untilNs - fromNs)}` },
+    },
     ops: invocations.slice(0, WITNESS_OPS_MAX),
     span: { fromNs, untilNs },
     detail: { sinceMs: fromNs / NS_PER_MS, untilMs: untilNs / NS_PER_MS, asked: invocations.length },

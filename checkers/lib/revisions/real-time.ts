@@ -2,6 +2,7 @@
  * Checks revisions against real-time order: once a revision has been observed, later changes must get a
  * higher revision and later reads must include it.
  */
+import { outOfRange } from '../expectations.ts';
 import type { KnownChanges } from './known-changes.ts';
 import type { Completed, Operations } from './operations.ts';
 
@@ -20,7 +21,12 @@ export function checkRealTime(operations: Operations, changes: KnownChanges): vo
     if (before === undefined || change[0] > before.revision) continue;
     findings.add('revision-order', () => {
       const text = `has revision ${change[0]}, though ${seenText(before)}`;
-      return explain.evidence(update, text, by.index, before.by.index);
+      const mismatch = outOfRange(
+        `the revision of operation ${update.index}`,
+        { min: before.revision + 1 },
+        change[0],
+      );
+      return explain.evidence(update, text, mismatch, by.index, before.by.index);
     });
   }
   for (const state of operations.states) {
@@ -28,7 +34,12 @@ export function checkRealTime(operations: Operations, changes: KnownChanges): vo
     if (before === undefined || state.revision >= before.revision) continue;
     findings.add('stale-state', () => {
       const text = `shows the state at revision ${state.revision}, though ${seenText(before)}`;
-      return explain.evidence(state, text, before.by.index);
+      const mismatch = outOfRange(
+        `the revision of the state that operation ${state.index} returned`,
+        { min: before.revision },
+        state.revision,
+      );
+      return explain.evidence(state, text, mismatch, before.by.index);
     });
   }
 }

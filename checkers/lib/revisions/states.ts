@@ -1,5 +1,8 @@
 /** Checks that a state matches the store at its revision, that is, each key's last change by then. */
+
 import type { Key } from '../../../src/index.ts';
+import { inWords, unequal } from '../expectations.ts';
+import { changeText } from './explain.ts';
 import type { Known, KnownChanges } from './known-changes.ts';
 import type { Change, State } from './operations.ts';
 
@@ -9,7 +12,17 @@ export function checkState(state: State, changes: KnownChanges): void {
   const items = new Map<Key, Change>(state.items.map((item) => [item[1], item]));
   const described = `returned the state at revision ${state.revision}, with`;
   if (items.size < state.items.length)
-    findings.add('wrong-state', () => explain.evidence(state, `${described} a key more than once`));
+    findings.add('wrong-state', () =>
+      explain.evidence(
+        state,
+        `${described} a key more than once`,
+        unequal(
+          `the number of entries in the state that operation ${state.index} returned`,
+          items.size,
+          state.items.length,
+        ),
+      ),
+    );
   for (const key of changes.keys) {
     const item = items.get(key);
     const proof = proofAgainst({ state, key, item }, changes);
@@ -17,7 +30,13 @@ export function checkState(state: State, changes: KnownChanges): void {
     findings.add('wrong-state', () => {
       const text = item === undefined ? `nothing in key ${key}` : `key ${key} as of revision ${item[0]}`;
       const truth = `operation ${proof.by.index} shows that revision ${proof.change[0]} had changed it`;
-      return explain.evidence(state, `${described} ${text}, but ${truth}`, proof.by.index);
+      const isFromFuture = item !== undefined && item[0] > state.revision;
+      const mismatch = inWords(
+        `key ${key} in the state at revision ${state.revision} that operation ${state.index} returned`,
+        isFromFuture ? `no change after revision ${state.revision}` : changeText(proof.change),
+        changeText(item),
+      );
+      return explain.evidence(state, `${described} ${text}, but ${truth}`, mismatch, proof.by.index);
     });
   }
 }
