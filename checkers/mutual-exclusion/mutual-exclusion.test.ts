@@ -50,6 +50,11 @@ describe('a lock', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'too-many-holders',
+        mismatch: {
+          subject: 'the number of holds of the lock at 0.015 s',
+          expected: { kind: 'range', max: 1 },
+          observed: { kind: 'value', value: 2 },
+        },
         message: 'process 0 and process 1 both held the lock at 0.015 s, and only one can hold it at a time',
         steps: [
           'process 0 had acquired it by 0.005 s (operation 0) and asked to release it only at 0.020 s (operation 4).',
@@ -212,6 +217,11 @@ describe('fencing tokens', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'duplicate-token',
+        mismatch: {
+          subject: 'the fencing tokens of operations 0 and 4',
+          expected: { kind: 'text', text: 'two different tokens' },
+          observed: { kind: 'text', text: '3 for both' },
+        },
         message:
           "process 0's acquire (operation 0) and process 1's acquire (operation 4) both got the token 3",
         steps: ['Both got 3, so the resource cannot tell one holder from the other.'],
@@ -229,6 +239,11 @@ describe('fencing tokens', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'token-not-increasing',
+        mismatch: {
+          subject: 'the fencing token of operation 4',
+          expected: { kind: 'range', min: 3 },
+          observed: { kind: 'value', value: 2 },
+        },
         message:
           "process 1's acquire (operation 4) got the token 2, although " +
           "process 0's acquire (operation 0) got the token 3 before",

@@ -36,6 +36,11 @@ describe('a token bucket', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'over-granted',
+        mismatch: {
+          subject: 'the number of permits granted within 21 ms',
+          expected: { kind: 'range', max: 2.2 },
+          observed: { kind: 'value', value: 3 },
+        },
         message:
           '3 permits were granted within 21 ms, from 0.000 s to 0.021 s, ' +
           'and the bound of 10 per second with a burst of 2 allows 2.2',
