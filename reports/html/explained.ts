@@ -21,6 +21,8 @@ export interface Explanation {
   readonly headline: string;
   /** The first picture. Default: the operations of the witness, none of them red. */
   readonly scene?: Scene | undefined;
+  /** Operations whose results the history rules out. The default scene marks them in red. */
+  readonly wrongOps?: readonly number[];
   readonly pictures: readonly Picture[];
   /**
    * Summaries of operations whose values are too long to read, such as `read → 214 elements, without 17`, by

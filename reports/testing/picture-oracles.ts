@@ -36,6 +36,7 @@ const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void
   [/^The accounts as read/, accounts],
   [/^Acknowledged writes/, revisions],
   [/^The last actions on/, actions],
+  [/^The members of the cluster/, members],
 ];
 
 export const ORACLE_NAMES: readonly string[] = ORACLES.map(([, oracle]) => oracle.name);
@@ -351,6 +352,16 @@ function revisions({ picture, rows, ops, ruleOut }: Shown): void {
       expect(items!.some(([at], i) => at === Number(revision) && i > 0 && items![i - 1]![0] > at)).toBe(true);
     if (difference !== '') ruleOut(row, 3, 4);
   }
+}
+
+function members({ picture, rows, anomaly, ops, ruleOut }: Shown): void {
+  const all = Object(ops.at(anomaly.ops[0]!).output).members as [string, string, boolean][];
+  expect(rows).toEqual(
+    all.map(([name, version, isReady]) => [name, version, isReady ? 'ready' : 'not ready']),
+  );
+  expect(picture.title).toContain(`: ${all.filter(([, , isReady]) => isReady).length || 'none'} ready`);
+  for (const [row, [, , isReady]] of all.entries())
+    if (!isReady && anomaly.type === 'not-settled') ruleOut(row, 2);
 }
 
 function actions({ rows, anomaly, ops, ruleOut }: Shown): void {

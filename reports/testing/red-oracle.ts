@@ -126,6 +126,12 @@ const RULES: Readonly<Record<string, Rule>> = {
   // The claim of the headline is about this read and this value.
   siblings: ({ op, element }, { anomaly }) => isEqual(anomaly.detail, { read: op.index, value: element }),
   resources: ({ op }, { anomaly, ops }) => isWrongResult(op, anomaly, ops),
+  // The claim of the headline is about this result.
+  jobs: ({ op }, { named }) => op.f === 'ledger' && named.includes(op),
+  schedules: ({ op }, { named }) => op.f === 'runs' && named.includes(op),
+  testimony: ({ op }, { named }) => isEqual(named, [op]),
+  rollout: ({ op }, { anomaly }) => isEqual(op.output, anomaly.detail),
+  goodput: ({ op }) => op.outcome === 'fail' && Object(op.value).alone === true,
   bank: ({ op, note }, { named, says }) =>
     named.length === 1 &&
     note === `must be ${says(/but the total must be (\S+)/)[0]}` &&

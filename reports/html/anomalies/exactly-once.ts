@@ -35,7 +35,10 @@ const view: AnomalyView = {
     const scene = tokens
       ? witnessScene(anomaly.ops, [{ op: read, tone: 'wrong', note: 'tokens must not decrease' }])
       : requestScene(anomaly, history, read, id);
-    return { headline, scene, pictures: [], summaries: new Map([[read, text]]) };
+    const summaries = new Map([[read, text]]);
+    for (const op of tokens ? anomaly.ops.filter((each) => each !== read) : [])
+      summaries.set(op, `submit ${idText(submittedId(history.valueAt(op)))}`);
+    return { headline, scene, pictures: [], summaries };
   },
 };
 export default view;

@@ -15,7 +15,8 @@ const view: AnomalyView = {
       if (jobs !== undefined && leases !== undefined)
         summaries.set(op, `ledger → ${plural(jobs.length, 'job')}, ${plural(leases.length, 'lease')}`);
     }
-    return { headline: typeHeadline(anomaly.type), pictures: [], summaries };
+    const wrongOps = anomaly.ops.filter((op) => history.fAt(op) === 'ledger');
+    return { headline: typeHeadline(anomaly.type), pictures: [], summaries, wrongOps };
   },
 };
 export default view;

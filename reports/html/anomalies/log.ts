@@ -48,7 +48,8 @@ const view: AnomalyView = {
   checkers: ['log'],
   explain({ anomaly, check, history }) {
     // A cycle spans several keys.
-    if (anomaly.edges !== undefined) return cycleView.explain({ anomaly, history, check });
+    if (anomaly.edges !== undefined)
+      return cycleView.explain({ anomaly: withSummaries(anomaly, history), history, check });
     const headline =
       HEADLINES.find(([pattern]) => pattern.test(anomaly.type))?.[1] ?? typeHeadline(anomaly.type);
     const activityOf = (op: number) => ({ op, messages: messagesOf(history, op, anomaly.key) });
@@ -71,6 +72,17 @@ const view: AnomalyView = {
   },
 };
 export default view;
+
+/** The box of an operation shows only the keys by which the cycle enters and leaves it. */
+function withSummaries(anomaly: Anomaly, history: History): Anomaly {
+  const { edges = [] } = anomaly;
+  const transactions = edges.map(({ from: op }) => {
+    const keys = new Set(edges.flatMap(({ from, to, key }) => (from === op || to === op ? (key ?? []) : [])));
+    const texts = [...keys].map((key) => summaryOf(history.fAt(op), messagesOf(history, op, key), key));
+    return { name: `op ${op}`, op, value: texts.join('; ') || history.fAt(op) };
+  });
+  return { ...anomaly, detail: { ...Object(anomaly.detail), transactions } };
+}
 
 /** The messages that the anomaly is about. */
 function valuesOf({ detail }: Anomaly): unknown[] {

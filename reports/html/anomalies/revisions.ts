@@ -3,6 +3,7 @@
  * returned, around their differences.
  */
 import type { Anomaly, History } from '../../../src/index.ts';
+import { briefOpText } from '../brief.ts';
 import type { AnomalyView } from '../explained.ts';
 import { opText, plural, valueText } from '../format.ts';
 import { isSame, opReference, opsOnKey, responseOf } from '../operations.ts';
@@ -212,7 +213,7 @@ function describeResponses({ ops }: Anomaly, history: History): ReadonlyMap<numb
   const summaries = new Map<number, string>();
   for (const op of ops) {
     const { events, next, items, revision } = (responseOf(history, op) ?? {}) as Partial<Watched & State>;
-    const request = opText(history, op).split(' → ')[0]!;
+    const request = (briefOpText(history, op) ?? opText(history, op)).split(' → ')[0]!;
     if (events !== undefined)
       summaries.set(op, `${request} → ${plural(events.length, 'change')}, next revision ${next}`);
     if (items !== undefined)

@@ -130,8 +130,8 @@ describe('a node that exited by itself', () => {
     const texts = ['Error: reset', ...Array(9).fill('    at f (a.js:1:1)'), '  code: 7', '}', '', 'exited'];
     const logs = texts.map((text) => ({ node: 'n1', timeNs: 0, text }));
     expect(nodeEndOf(anomaly, { faults: [], logs }).lines.split('\n')).toEqual([
-      '    0.000000 s  Error: reset … (10 more lines)',
-      '    0.000000 s  exited',
+      '  0.000 s  Error: reset … (10 more lines)',
+      '  0.000 s  exited',
     ]);
   });
 
@@ -148,8 +148,8 @@ describe('a node that exited by itself', () => {
     });
     expect(found?.faults).toEqual(['kill of n1 from 1.000 s, healed at 2.900 s']);
     expect(found?.lines.split('\n').map((each) => each.trim())).toEqual([
-      '1.000000 s  wrote',
-      '3.000000 s  exited',
+      '1.000 s  wrote',
+      '3.000 s  exited',
     ]);
     expect(nodeEndOf({ ...anomaly, type: 'lost' }, { faults: [], logs: [] })).toBeNull();
   });

@@ -4,12 +4,15 @@ import {
   bySeverity,
   type ExplainedRun,
   type NodeSpan,
+  nodeIds,
   nodeSpansOf,
   type ReportInput,
 } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
+import { naturalOrder } from '../format.ts';
 import { exitOf } from './node-end.ts';
 import { type NodeStates, nodeStatesOf } from './node-states.ts';
+import { outageStatesOf } from './outage-states.ts';
 import { lastOpMs } from './timeline.ts';
 import { type Witness, witnessOf } from './witness.ts';
 
@@ -30,6 +33,28 @@ interface OwnRun {
 }
 
 export function leadOf(input: ReportInput, own: OwnRun, explain: Explain): Lead {
+  return withOutageStates(chosenLead(input, own, explain), input);
+}
+
+/** An outage gets the state of every node, in place of a list of the nearest ones. */
+function withOutageStates(lead: Lead, { result, history, logs, explained, source }: ReportInput): Lead {
+  const { witness, nodeStates } = lead;
+  if (!witness?.outage || source !== undefined) return lead;
+  const other = lead.isOfAnotherRun ? explained : undefined;
+  const run = other ?? { ...result, history, logs, leaderships: result.evidence?.leaderships };
+  // Shrinking may have removed nodes.
+  const nodes =
+    other === undefined
+      ? (result.scenario.nodeNames ?? nodeIds(result.scenario.nodes))
+      : [...new Set(other.logs.map(({ node }) => node))].sort(naturalOrder);
+  // The timeline's spans are a sample, which cannot prove that a node was up.
+  const spans = spansOfRun(run, Math.max(lastOpMs(run.history), witness.outage.untilMs));
+  const outageStates = outageStatesOf(spans, nodes, witness.outage);
+  const states = nodeStates.twoLeaders === null ? [] : nodeStates.states;
+  return { ...lead, witness: { ...witness, outageStates }, nodeStates: { ...nodeStates, states } };
+}
+
+function chosenLead(input: ReportInput, own: OwnRun, explain: Explain): Lead {
   const { history, cause, explained } = input;
   const conclusion = cause?.conclusion ?? [];
   const witness = explainedWitness(input, explain);

@@ -2,24 +2,17 @@
  * A node exit has no witness operations; its context is the earlier faults on the node and its last log
  * lines.
  */
-import {
-  type Anomaly,
-  anomalyTraits,
-  type FaultRecord,
-  type LogLine,
-  lastMessages,
-} from '../../../src/index.ts';
-import { logText } from '../format.ts';
+import { type Anomaly, anomalyTraits, type FaultRecord, type LogLine } from '../../../src/index.ts';
 import { faultText } from './active-faults.ts';
+import { type LastLines, lastLinesOf } from './node-trails.ts';
 
 const FAULTS_MAX = 3;
 const LINES_MAX = 8;
 
-export interface NodeEnd {
+export interface NodeEnd extends LastLines {
   readonly node: string;
   readonly atMs: number;
   readonly faults: readonly string[];
-  readonly lines: string;
 }
 
 interface Sources {
@@ -47,6 +40,6 @@ export function nodeEndOf(anomaly: Anomaly, { faults, logs }: Sources): NodeEnd 
     node,
     atMs,
     faults: injected.slice(-FAULTS_MAX).map(faultText),
-    lines: logText(lastMessages(logged, LINES_MAX)),
+    ...lastLinesOf(logged, LINES_MAX),
   };
 }

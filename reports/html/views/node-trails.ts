@@ -1,16 +1,24 @@
 /** An anomaly inside the system, such as a violated invariant, has no operations; the logs stand in. */
 import { type Anomaly, type LogLine, lastMessages, NS_PER_MS } from '../../../src/index.ts';
-import { logText, plainText } from '../format.ts';
+import { briefLogText } from '../brief.ts';
+import { clip, plainText } from '../format.ts';
 
 const NODES_MAX = 3;
 const LINES_MAX = 6;
+const RAW_CHARS_MAX = 400;
+
+export interface LastLines {
+  /** Events are shown as fields. */
+  readonly lines: string;
+  /** The lines as they were written; null if `lines` has all of them. */
+  readonly rawLines: string | null;
+}
 
 /** What one node did last. */
-export interface NodeTrail {
+export interface NodeTrail extends LastLines {
   readonly node: string;
   /** The message that it was handling. */
   readonly received: { readonly from: string; readonly message: string } | null;
-  readonly lines: string;
 }
 
 interface Detail {
@@ -35,12 +43,20 @@ export function trailsOf({ ops, atNs, detail }: Anomaly, logs: readonly LogLine[
       node: plainText(id),
       received:
         received?.node === id ? { from: String(received.from), message: String(received.message) } : null,
-      lines: logText(
-        lastMessages(
-          before.filter((line) => line.node === id),
-          LINES_MAX,
-        ),
+      ...lastLinesOf(
+        before.filter((line) => line.node === id),
+        LINES_MAX,
       ),
     }))
     .filter((trail) => trail.received !== null || trail.lines !== '');
+}
+
+export function lastLinesOf(logs: readonly LogLine[], linesMax: number): LastLines {
+  const last = lastMessages(logs, linesMax);
+  const lines = briefLogText(last);
+  const isComplete = last.every(({ text }) => lines.includes(text));
+  return {
+    lines,
+    rawLines: isComplete ? null : last.map(({ text }) => clip(text, RAW_CHARS_MAX)).join('\n'),
+  };
 }

@@ -69,7 +69,7 @@ it("has an invariant's message and log lines, and else at least its sentence", (
   const view = (each) => viewOf({ checker: 'invariants', anomalies: [each] }, historyOf([]), logs);
   expect(view(anomaly)).toMatchObject({
     isBare: false,
-    trails: [{ node: 'n2', received: { from: 'n1' }, lines: '    1.000000 s  n21' }],
+    trails: [{ node: 'n2', received: { from: 'n1' }, lines: '  1.000 s  n21' }],
   });
   expect(view({ type: 'livelock', message: '', ops: [] }).isBare).toBe(true);
 });

@@ -20,7 +20,8 @@ import {
   type OpExchange,
   recipientOf,
 } from '../../../src/index.ts';
-import type { Explain } from '../explained.ts';
+import { briefOpText } from '../brief.ts';
+import type { Explain, Explanation } from '../explained.ts';
 import {
   capitalised,
   clip,
@@ -34,13 +35,13 @@ import {
 } from '../format.ts';
 import type { Picture } from '../picture.ts';
 import { type Swimlanes, swimlanesOf } from '../swimlanes/chart.ts';
-import { type Scene, witnessScene } from '../swimlanes/scene.ts';
+import { MARKS_MAX, type Mark, mostRelevant, type Scene, witnessScene } from '../swimlanes/scene.ts';
 import { faultsDuring, lastFaultBefore } from './active-faults.ts';
 import { nodesText } from './bands.ts';
 import { type NodeEnd, nodeEndOf } from './node-end.ts';
 import { type NodeTrail, trailsOf } from './node-trails.ts';
 import { withStepsAsHits } from './step-hits.ts';
-import { type Window, windowOf } from './window.ts';
+import { type Span, type Window, windowOf } from './window.ts';
 
 interface WitnessRow {
   /** From 1; the timeline marks the operation with the same number. 0 for a related operation. */
@@ -109,6 +110,10 @@ export interface Witness {
   readonly nodeEnd: NodeEnd | null;
   /** For any other dated anomaly without operations. */
   readonly trails: readonly NodeTrail[];
+  /** The period of an outage; null for any other anomaly. */
+  readonly outage: Span | null;
+  /** The state of each node during `outage`. Only the witness of the first screen has it. */
+  readonly outageStates: Picture | null;
   /** There is nothing to show but the message. */
   readonly isBare: boolean;
   /** When it happened; null if that is unknown. */
@@ -135,7 +140,8 @@ export function witnessOf(
   anomaly: Anomaly,
   { history, faults, logs, check, explain }: WitnessSource,
 ): Witness {
-  const { headline, scene, pictures, summaries, related = new Map() } = explain({ anomaly, check, history });
+  const explanation = explain({ anomaly, check, history });
+  const { headline, scene, pictures, summaries, related = new Map() } = explanation;
   const invocations = invocationsOf(anomaly.ops, history);
   // The contradiction is usually complete with the last operation, so the omission is in the middle.
   const shown = invocations.toSpliced(ROWS_MAX / 2, Math.max(0, invocations.length - ROWS_MAX));
@@ -165,7 +171,7 @@ export function witnessOf(
     pictures,
     total: count > 1 || isLowerBound ? `${isLowerBound ? 'at least ' : ''}${countText(count)}` : null,
     swimlanes: hasLanes
-      ? swimlanesOf(scene ?? plainScene(anomaly, invocations, history), {
+      ? swimlanesOf(scene ?? plainScene(anomaly, invocations, history, explanation), {
           history,
           faults: dated,
           summaries,
@@ -191,10 +197,18 @@ export function witnessOf(
       window === null || nodeEnd !== null || active.length > 0 ? null : lastFaultBefore(dated, window),
     nodeEnd,
     trails,
+    outage: outageOf(anomaly, window),
+    outageStates: null,
     isBare: table.length + pictures.length + steps.length + trails.length === 0 && !nodeEnd?.lines,
     window,
     period: window === null ? null : periodText(window.fromMs, window.untilMs),
   };
+}
+
+function outageOf(anomaly: Anomaly, window: Window | null): Span | null {
+  if (anomalyTraits(anomaly).symptom !== 'outage') return null;
+  const { span } = anomaly;
+  return span === undefined ? window : { fromMs: span.fromNs / NS_PER_MS, untilMs: span.untilNs / NS_PER_MS };
 }
 
 /** A workload's notation replaces the key, which means nothing to the system under test. */
@@ -203,16 +217,31 @@ function shownKey(history: History, op: number): Anomaly['key'] {
 }
 
 /** Names each operation as the message and the argument do: by its label, process, index and key. */
-function plainScene(anomaly: Anomaly, invocations: readonly number[], history: History): Scene {
+function plainScene(
+  anomaly: Anomaly,
+  invocations: readonly number[],
+  history: History,
+  { summaries, wrongOps = [] }: Explanation,
+): Scene {
   const labels = labelsOf(anomaly);
-  const scene = witnessScene(invocations);
-  const marks = scene.marks.map(({ op }) => {
+  // A message that quotes one of many operations quotes the first. A note would take the room of one mark.
+  const { ops, omittedCount } =
+    invocations.length === MARKS_MAX + 1
+      ? { ops: invocations, omittedCount: 0 }
+      : mostRelevant([invocations[0]!, ...invocations.toReversed()]);
+  const marks = ops.map((op): Mark => {
     const key = shownKey(history, op);
     const otherKey = key !== undefined && key !== anomaly.key && `key ${plainText(key)}`;
     const names = [labels.get(op), `process ${history.processAt(op)}`, `op ${op}`, otherKey];
-    return { op, note: names.filter(Boolean).join(', ') };
+    const text = summaries?.get(op) ?? briefOpText(history, op);
+    return {
+      op,
+      text,
+      note: names.filter(Boolean).join(', '),
+      tone: wrongOps.includes(op) ? 'wrong' : 'plain',
+    };
   });
-  return { ...scene, marks };
+  return { ...witnessScene([]), marks, omittedCount };
 }
 
 /** The invocations of an anomaly in time order, whichever event of an operation it names. */
