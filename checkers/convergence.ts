@@ -29,6 +29,7 @@ import {
   validResult,
   withSkippedResponses,
 } from './lib/findings.ts';
+import { lacking, resultSize, resultSubject, valueSide, wrongValue } from './lib/mismatch.ts';
 import { parseOptions } from './lib/options.ts';
 import { subsetSumsOf } from './lib/subset-sum.ts';
 import { counted } from './lib/wording.ts';
@@ -144,6 +145,11 @@ function explainMissing(history: History, read: number, missing: readonly number
   const all = someValues(missing.map((each) => history.valueAt(each)));
   return {
     message: `the final read ${done(read)} lacks element ${element}, which was added ${done(add)}`,
+    mismatch: lacking(
+      resultSubject(history, read),
+      missing.map((each) => history.valueAt(each)),
+      resultSize(history, read),
+    ),
     steps: [
       `The add of ${element} was acknowledged at ${at(history.pairOf(add))}.`,
       `The final read began at ${at(read)}, when every node should have had it.`,
@@ -181,6 +187,13 @@ function checkCounter(history: History, operations: Operations, findings: Findin
           `and no combination of those of unknown outcome totals the other ${value - certain}`;
     findings.add('wrong-sum', () => ({
       message: `the final read ${completionsOf(history, [read])(read)} returned ${value}, but ${expected}`,
+      mismatch: wrongValue(
+        resultSubject(history, read),
+        low === high
+          ? valueSide(certain)
+          : `${certain} plus any subset of ${counted(amounts.length, 'indeterminate add')}`,
+        value,
+      ),
       steps: [
         `The sum of ${counted(acknowledged.length, 'acknowledged add')} is ${certain}.`,
         amounts.length === 0

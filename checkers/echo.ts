@@ -16,6 +16,7 @@ import {
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { Findings, formatValue, validResult } from './lib/findings.ts';
+import { resultSubject, textSide, valueSide, wrongValue } from './lib/mismatch.ts';
 import { parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -71,13 +72,22 @@ function check(history: History, { faults }: CheckContext): CheckResult {
       else
         findings.add('wrong-echo', () => ({
           message: `${sent} and received ${formatValue(received)}`,
+          mismatch: wrongValue(resultSubject(history, index), valueSide(history.valueAt(index)), received),
           ops: [index],
         }));
       return;
     }
     const error = completion < 0 ? 'run-ended' : (history.errorAt(completion) ?? outcome);
     if (hasFaults || error === 'run-ended') return;
-    findings.add('no-echo', () => ({ message: `${sent} and received no echo: ${error}`, ops: [index] }));
+    findings.add('no-echo', () => ({
+      message: `${sent} and received no echo: ${error}`,
+      mismatch: {
+        subject: resultSubject(history, index),
+        expected: valueSide(history.valueAt(index)),
+        observed: textSide(`no echo: ${error}`),
+      },
+      ops: [index],
+    }));
   });
   const stats = { attempted, echoed };
   const scope = counted(attempted, 'echo', 'echoes');

@@ -2,9 +2,10 @@
  * Checks each read against the invariants: the set of accounts, the total, and no negative balances. If no
  * total is configured, the first read sets it, and a violation is a conflict between two reads.
  */
-import { type AnomalyTable, type History, type Key, NONE, TRAITS } from '../../src/index.ts';
+import { type AnomalyTable, type History, type Key, type Mismatch, NONE, TRAITS } from '../../src/index.ts';
 import type { ClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed } from '../lib/findings.ts';
+import { lacking, resultSubject, surplus, wrongValue } from '../lib/mismatch.ts';
 import { TimeBuckets } from '../lib/time-buckets.ts';
 import { counted, listed } from '../lib/wording.ts';
 import {
@@ -171,19 +172,27 @@ export class ReadChecker {
       ops: [read.index],
       description: `shows negative balances: ${each}`,
       accounts: overdrawn,
+      mismatch: (result: string) =>
+        wrongValue(
+          `the balance of account ${overdrawn[0]![0]} in ${result}`,
+          { kind: 'range', min: 0 },
+          overdrawn[0]![1],
+        ),
     });
   }
 
   #missing({ bank, index }: Read, missing: readonly string[]) {
     const { ops, source } = this.#expectation(bank, index);
     const text = `lacks ${accountsText(missing)}, although ${source}`;
-    return { ops, description: text, accounts: missing };
+    const mismatch = (result: string): Mismatch => lacking(`the accounts in ${result}`, missing);
+    return { ops, description: text, accounts: missing, mismatch };
   }
 
   #unexpected({ bank, index }: Read, unexpected: readonly string[]) {
     const { ops, source } = this.#expectation(bank, index);
     const text = `shows ${accountsText(unexpected)} too, although ${source}, and no transfer names it`;
-    return { ops, description: text, accounts: unexpected };
+    const mismatch = (result: string): Mismatch => surplus(`the accounts in ${result}`, unexpected);
+    return { ops, description: text, accounts: unexpected, mismatch };
   }
 
   /** The source of the expected accounts. */
@@ -196,10 +205,16 @@ export class ReadChecker {
   #add(
     read: Read,
     type: string,
-    found: { ops: readonly number[]; description: string; accounts: unknown },
+    found: {
+      ops: readonly number[];
+      description: string;
+      accounts: unknown;
+      mismatch: (result: string) => Mismatch;
+    },
   ): void {
     this.findings.add(type, () => ({
       message: readText(this.#history, read.index, found.description),
+      mismatch: found.mismatch(resultSubject(this.#history, read.index)),
       ops: found.ops,
       ...(read.bank.key === undefined ? {} : { key: read.bank.key }),
       detail: { balances: Object.fromEntries(read.balances), accounts: found.accounts },

@@ -1,6 +1,7 @@
 /** Explains a read with a wrong total, and looks for the transfers that may have caused it. */
 import type { Anomaly, History } from '../../src/index.ts';
 import { describeOp, keyPrefix } from '../lib/describe-op.ts';
+import { resultSubject, valueSide, wrongValue } from '../lib/mismatch.ts';
 import { distance, type Read, type Total, transferOf } from './balances.ts';
 import { type Overlap, otherReads, overlapOf } from './overlapping-transfers.ts';
 
@@ -30,6 +31,11 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
   const first = `The first read, operation ${bank.first}, shows balances with the sum ${expected}.`;
   return {
     message: readText(history, index, `shows a total of ${total.sum}, but ${source}`),
+    mismatch: wrongValue(
+      `the total balance in ${resultSubject(history, index)}`,
+      valueSide(expected),
+      total.sum,
+    ),
     steps: [
       ...(given ? [] : [first]),
       `Operation ${index} shows ${[...balances.values()].join(' + ')} = ${total.sum}.`,

@@ -3,6 +3,7 @@ import { type Anomaly, type History, type Key, NONE } from '../../src/index.ts';
 import type { ClientOp } from '../lib/client-ops.ts';
 import { onNode } from '../lib/describe-op.ts';
 import { Findings, formatValue, malformed } from '../lib/findings.ts';
+import { lacking, resultSize, resultSubject, surplus } from '../lib/mismatch.ts';
 import { clockFor } from '../lib/wording.ts';
 import { KeyWrites, type Reversal, type Write } from './writes.ts';
 
@@ -105,6 +106,11 @@ export class ReadChecker {
     const whose = this.#whose(read, 'read');
     return {
       message: `${where}${whose} shows ${seen.value} but not ${missing.value}, although ${precedes}`,
+      mismatch: lacking(
+        `${resultSubject(history, read)}, which shows the later write of ${seen.value}`,
+        [missing.value],
+        resultSize(history, read),
+      ),
       steps: [
         `Operation ${missing.index}, the write of ${missing.value}, comes before ` +
           `operation ${seen.index}, the write of ${seen.value}: ${precedes}.`,
@@ -138,6 +144,7 @@ export class ReadChecker {
         : `its write, operation ${write}, ${failed ? 'had failed' : 'began only later'}`;
     return {
       message: `${where}${this.#whose(read, 'read')} shows ${formatValue(value)}, but ${why}`,
+      mismatch: surplus(resultSubject(this.#history, read), [value], resultSize(this.#history, read)),
       ops: write === NONE ? [read] : [write, read].sort((a, b) => a - b),
       ...key,
       rulesOut: ['read-committed'],

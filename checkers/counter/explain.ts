@@ -7,6 +7,7 @@ import type { Anomaly, History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { plus, type Sum } from '../lib/exact-sum.ts';
+import { resultSubject, valueSide, wrongValue } from '../lib/mismatch.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { changeOf, outputAt } from './changes.ts';
 import type { Bounds } from './sums.ts';
@@ -45,6 +46,11 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
     message:
       `${keyPrefix(key)}${describeOp(history, index)} returned ${resultOf(history, index)}, ` +
       `but the adds until then put the counter at ${limit} or ${isLow ? 'more' : 'less'}`,
+    mismatch: wrongValue(
+      resultSubject(history, index),
+      { kind: 'range', min: bounds.low, max: bounds.high },
+      read,
+    ),
     steps: [
       ...stepsOf(wrong, { certain, needed: isLow && needed.length > 0 ? needed : certain, possible }),
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${resultOf(history, index)}.`,
@@ -71,6 +77,7 @@ export function explainInterval(
   const when = isFirst ? 'before the read' : 'between the two reads';
   const uncertain = [...concurrent, ...indeterminate].sort((a, b) => b.index - a.index);
   const adds = [...between, ...uncertain];
+  const certain = later.value - remainder;
   const steps = [
     `Before operation ${later.index} began, ${before}.`,
     between.length === 0
@@ -86,6 +93,13 @@ export function explainInterval(
       `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before} ` +
       `and ${totalText(between, when)}, ` +
       `so a change of ${remainder} is unexplained`,
+    mismatch: wrongValue(
+      resultSubject(history, later.index),
+      uncertain.length === 0
+        ? valueSide(certain)
+        : `${certain} plus any subset of ${counted(uncertain.length, 'concurrent or indeterminate add')}`,
+      later.value,
+    ),
     steps,
     ops: inOrder(
       [...(isFirst ? [] : [earlier]), later, ...adds.slice(0, LISTED_MAX)].map(({ index }) => index),

@@ -3,9 +3,11 @@
  * must have seen, and all decrements that it may have seen. For a read that is too high: the converse.
  */
 
+import type { Mismatch } from '../../src/index.ts';
 import { isSettled } from '../lib/facts.ts';
+import { wrongValue } from '../lib/mismatch.ts';
 import { counted, listed } from '../lib/wording.ts';
-import { capital } from './explainer.ts';
+import { capital, type Explainer } from './explainer.ts';
 import type { ObjectContext } from './object-checker.ts';
 import type { Read, Update } from './operations.ts';
 import { amountOf } from './operations.ts';
@@ -39,6 +41,7 @@ export function explainOutOfBounds({ explainer, settling }: ObjectContext, wrong
     claim:
       `a read ${at(read)} returned ${read.value}, ` +
       `but the updates until then put the counter at ${bound} or ${isLow ? 'more' : 'less'}`,
+    mismatch: boundMismatch(explainer, wrong),
     steps: [
       ...(last === undefined
         ? []
@@ -70,6 +73,11 @@ export function explainImpossible(
     claim:
       `a read ${at(read)} returned ${read.value}, but the acknowledged updates total ${acknowledged}, ` +
       `and no combination of those of unknown outcome totals the other ${rest}`,
+    mismatch: wrongValue(
+      explainer.subject(read),
+      `${acknowledged} plus any subset of ${counted(may.length, 'indeterminate update')}`,
+      read.value,
+    ),
     steps: [
       ...(last === undefined
         ? []
@@ -105,6 +113,7 @@ export function explainContradiction(
   return explainer.evidence({
     ops: [before, read, ...[...sources, ...may].slice(0, LISTED_MAX)],
     claim: `a read ${at(read)} returned ${read.value}, after a read ${at(before)} had returned ${before.value}, ${since}`,
+    mismatch: boundMismatch(explainer, wrong),
     steps: [
       `${capital(explainer.operation(before))} returned ` +
         `${before.value}${sources.length === 0 ? '' : `: ${named(sources)} may account for that`}.`,
@@ -114,6 +123,10 @@ export function explainContradiction(
     ],
     detail: { before: before.value, after: read.value, bound },
   });
+}
+
+function boundMismatch(explainer: Explainer, { read, bound, isLow }: OutOfBounds): Mismatch {
+  return wrongValue(explainer.subject(read), { kind: 'range', [isLow ? 'min' : 'max']: bound }, read.value);
 }
 
 /** The fewest updates that explain the earlier read's result, given the opposing updates that it saw. */

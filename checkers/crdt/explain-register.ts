@@ -2,6 +2,7 @@
 import type { Anomaly } from '../../src/index.ts';
 import { inOrder } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
+import { unequal, WRITTEN, wrongValue } from '../lib/mismatch.ts';
 import { listed } from '../lib/wording.ts';
 import { capital } from './explainer.ts';
 import type { ObjectContext } from './object-checker.ts';
@@ -23,6 +24,11 @@ export function explainOverwritten(
   return explainer.evidence({
     ops: [write, by, read],
     claim: `a read ${at(read)} returned ${text}, which was overwritten ${at(by)}`,
+    mismatch: wrongValue(
+      explainer.subject(read),
+      `a result without the overwritten value ${text}`,
+      read.value,
+    ),
     steps: [
       `${capital(explainer.operation(write))} wrote ${text}, and had completed there when ${explainer.operation(by)} began.`,
       `So that overwrote ${text}.`,
@@ -45,6 +51,7 @@ export function explainBack(
   return explainer.evidence({
     ops: [known.write, known.by, ...values.map(({ write }) => write!), lacking, read],
     claim: `a read ${at(read)} returned the old value ${text}, after a read ${at(lacking)} had returned ${instead} in its place`,
+    mismatch: wrongValue(explainer.subject(read), `a result without the old value ${text}`, read.value),
     steps: [
       `${capital(explainer.operation(known.by))} ${isUpdate(known.by) ? 'wrote' : 'output'} ${text}.`,
       explainer.mustHaveSeen(lacking, known.by),
@@ -68,6 +75,7 @@ export function explainContradiction(
   return explainer.evidence({
     ops: [...ops, before, read],
     claim: `${both} still disagreed at ${time}, long after the writes: ${difference}`,
+    mismatch: unequal(explainer.subject(read, before), before.value, read.value),
     steps: [
       `Operations ${listed(writes)} wrote these values, early enough to have reached all replicas before both reads.`,
       `${capital(explainer.operation(before))} returned ${formatValue(before.value)}, and ` +
@@ -84,6 +92,11 @@ export function explainEmpty({ explainer }: ObjectContext, read: Read, { write, 
   return explainer.evidence({
     ops: [write, by, read],
     claim: `a read ${at(read)} returned nothing, although ${formatValue(by.value)} was ${isUpdate(by) ? 'written' : 'read'} ${at(by)}`,
+    mismatch: wrongValue(
+      explainer.subject(read),
+      `${formatValue(write.value)}, or a value that replaces it`,
+      read.value,
+    ),
     steps: [
       `${capital(explainer.operation(by))} had ${did} ${formatValue(by.value)}.`,
       explainer.mustHaveSeen(read, by),
@@ -104,6 +117,11 @@ export function explainLast(
     claim:
       `a read ${at(read)} lacks the latest value ${formatValue(last.value)}, ` +
       `which was ${isUpdate(known) ? 'written' : 'read'} ${at(known)}`,
+    mismatch: wrongValue(
+      explainer.subject(read),
+      `a result with the latest value, ${formatValue(last.value)}`,
+      read.value,
+    ),
     steps: [
       `${capital(explainer.operation(last))} wrote ${formatValue(last.value)} when all other writes that may have taken ` +
         'effect had ended: none of them can have overwritten it.',
@@ -123,6 +141,7 @@ export function explainUnwrittenValue(
   return explainer.evidence({
     ops: failedWrite === undefined ? [read] : [failedWrite, read],
     claim: `a read ${at(read)} returned ${formatValue(value)}, which had not been written`,
+    mismatch: wrongValue(explainer.subject(read), WRITTEN, read.value),
     steps: [
       `${capital(explainer.operation(read))} returned ${formatValue(value)}.`,
       failedWrite === undefined

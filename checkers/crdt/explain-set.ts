@@ -1,5 +1,6 @@
 /** Builds witnesses for set anomalies. */
 import { formatValue } from '../lib/findings.ts';
+import { lacking, surplus } from '../lib/mismatch.ts';
 import type { Cover, Element } from './elements.ts';
 import { capital } from './explainer.ts';
 import type { ObjectContext } from './object-checker.ts';
@@ -17,6 +18,7 @@ export function explainAbsent(
   return explainer.evidence({
     ops: isAdd ? [known, read] : [add, known, read],
     claim: `a read ${at(read)} lacks element ${value}, which was ${isAdd ? 'added' : 'read'} ${at(known)} and not removed since`,
+    mismatch: lacking(explainer.subject(read), [element.value], sizeOf(read)),
     steps: [
       isAdd
         ? `${capital(explainer.operation(known))} added ${value}, and was acknowledged.`
@@ -41,6 +43,7 @@ export function explainResurrected(
   return explainer.evidence({
     ops: [element.firstAdd, shownBy, removal, read].filter((op) => op !== undefined),
     claim: `a read ${at(read)} has element ${value}, which was removed ${at(removal)} and not added since`,
+    mismatch: surplus(explainer.subject(read), [element.value], sizeOf(read)),
     steps: [
       ...(shownBy === undefined
         ? []
@@ -58,6 +61,7 @@ export function explainUnwritten({ explainer }: ObjectContext, read: Read, { val
   return explainer.evidence({
     ops: failedAdd === undefined ? [read] : [failedAdd, read],
     claim: `a read ${at(read)} has element ${formatValue(value)}, which had not been added`,
+    mismatch: surplus(explainer.subject(read), [value], sizeOf(read)),
     steps: [
       `${capital(explainer.operation(read))} shows ${formatValue(value)}.`,
       failedAdd === undefined
@@ -74,19 +78,24 @@ export function explainDisagreement(
   {
     element,
     showing,
-    lacking,
+    lacking: other,
   }: { readonly element: Element; readonly showing: Read; readonly lacking: Read },
 ) {
   const value = formatValue(element.value);
-  const at = explainer.completions(showing, lacking);
+  const at = explainer.completions(showing, other);
   return explainer.evidence({
-    ops: [element.firstAdd!, element.firstRemoval!, showing, lacking],
-    claim: `a read ${at(showing)} has element ${value}, but a read ${at(lacking)} lacks it, long after its last update`,
+    ops: [element.firstAdd!, element.firstRemoval!, showing, other],
+    claim: `a read ${at(showing)} has element ${value}, but a read ${at(other)} lacks it, long after its last update`,
+    mismatch: lacking(explainer.subject(other, showing), [element.value], sizeOf(other)),
     steps: [
       `All adds and removals of ${value} were acknowledged early enough to have reached all replicas before both reads.`,
       `${capital(explainer.operation(showing))} shows ${value}.`,
-      `${capital(explainer.operation(lacking))} does not: the replicas have not converged.`,
+      `${capital(explainer.operation(other))} does not: the replicas have not converged.`,
     ],
     detail: { element: element.value },
   });
+}
+
+function sizeOf({ value }: Read): number | undefined {
+  return Array.isArray(value) ? value.length : undefined;
 }

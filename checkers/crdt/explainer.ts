@@ -1,8 +1,9 @@
 /** Formats operations for the checker's explanations, and builds its witnesses. */
-import type { Anomaly, History, Key } from '../../src/index.ts';
-import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import type { Anomaly, History, Key, Mismatch } from '../../src/index.ts';
+import { completionsOf, describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { describeDifference } from '../lib/difference.ts';
 import { formatValue } from '../lib/findings.ts';
+import { resultSubject } from '../lib/mismatch.ts';
 import type { ReplicaName } from '../lib/replica-read.ts';
 import { msOf } from '../lib/wording.ts';
 import type { Read, Update } from './operations.ts';
@@ -10,6 +11,7 @@ import type { Read, Update } from './operations.ts';
 export interface Argument {
   readonly ops: readonly { readonly begin: number }[];
   readonly claim: string;
+  readonly mismatch: Mismatch;
   readonly steps: readonly string[];
   readonly detail: object;
 }
@@ -48,6 +50,14 @@ export class Explainer {
     };
   }
 
+  /** The subject of a mismatch. `other` is a read whose result this one must equal. */
+  subject(read: Read, other?: Read): string {
+    const result = resultSubject(this.#history, read.begin);
+    return other === undefined
+      ? result
+      : `${result}, which must agree with ${describeOp(this.#history, other.begin)}`;
+  }
+
   #reader({ begin, replica, process }: Read): string {
     return replica === undefined
       ? (this.#history.nodeOf(begin) ?? `process ${process}`)
@@ -72,9 +82,10 @@ export class Explainer {
     );
   }
 
-  evidence({ ops, claim: text, steps, detail }: Argument): Omit<Anomaly, 'type'> {
+  evidence({ ops, claim: text, mismatch, steps, detail }: Argument): Omit<Anomaly, 'type'> {
     return {
       message: `${keyPrefix(this.#key)}${text}`,
+      mismatch,
       steps,
       ops: inOrder(ops.map(({ begin }) => begin)),
       ...(this.#key === undefined ? {} : { key: this.#key }),

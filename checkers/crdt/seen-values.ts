@@ -4,6 +4,7 @@
  */
 import { canonicalText } from '../lib/canonical.ts';
 import { formatValue } from '../lib/findings.ts';
+import { unequal } from '../lib/mismatch.ts';
 import type { ObjectContext } from './object-checker.ts';
 import type { Read } from './operations.ts';
 
@@ -34,6 +35,7 @@ export class SeenValues {
     return explainer.evidence({
       ops: [before, read],
       claim: `${both} had seen the same updates by ${time}, but ${difference}`,
+      mismatch: unequal(explainer.subject(read, before), before.value, read.value),
       steps: [
         `Operations ${before.begin} and ${read.begin} both reported these updates as seen: ${formatValue(read.seen)}.`,
         'Replicas that have seen the same updates, in any order, must have the same state.',

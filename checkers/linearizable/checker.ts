@@ -13,8 +13,10 @@ import {
 import { modelByName } from '../lib/models/by-name.ts';
 import type { Model } from '../lib/models/model.ts';
 import { counted } from '../lib/wording.ts';
+import type { Call } from './calls.ts';
 import { checkAll, failingParts, type PartState, SEARCH, statesOf } from './check-parts.ts';
 import { explain } from './explain.ts';
+import { mismatchOf } from './mismatch.ts';
 import { callsByKey, type KeyCalls, type PartitionOptions } from './parts.ts';
 import { excerptWitness } from './ranges/witness.ts';
 import { registerVariant } from './register-variants.ts';
@@ -98,7 +100,8 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
       const found = excerptWitness(state.projection!, excerpt, stepsLeft);
       stepsLeft -= found.witness.steps;
       state.blamedKeys = found.part.names!.size;
-      return explain({ history, model, part: found.part, witness: found.witness });
+      const mismatch = mismatchOf(history, found.part, found.witness.last.call);
+      return { ...explain({ history, model, part: found.part, witness: found.witness }), mismatch };
     }
     const { semantics } = part;
     // Later parts get less, but a hard part must leave some for them.
@@ -107,11 +110,18 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
     const witness = witnessOf({ ...options, fast: procedure !== SEARCH });
     stepsLeft -= witness.steps;
     const anomaly = explain({ history, model, part, witness });
-    if (hasShape(anomaly)) return anomaly;
+    // A simpler witness leaves out the failed operations, but they too limit what was possible.
+    const withMismatch = (chosen: Anomaly, { call }: Call): Anomaly => ({
+      ...chosen,
+      mismatch: mismatchOf(history, part, call),
+    });
+    if (hasShape(anomaly)) return withMismatch(anomaly, witness.last);
     const other = withoutFailures(history, part, stepsLeft);
     stepsLeft -= other.steps;
     const simpler = other.found && explain({ history, model, ...other.found });
-    return simpler !== undefined && bySimplicity(simpler, anomaly) < 0 ? simpler : anomaly;
+    return simpler !== undefined && bySimplicity(simpler, anomaly) < 0
+      ? withMismatch(simpler, other.found!.witness.last)
+      : withMismatch(anomaly, witness.last);
   });
   const result: CheckResult = {
     ...verdictOf({ keys, parts, steps }),

@@ -60,6 +60,16 @@ export class Semantics {
     return cls;
   }
 
+  /** A new class with the update of `cls`, if that has one, which is legal only in `state`. */
+  classNeeding(cls: number, state: number): number {
+    const sets = this.#sets[cls] === state ? ANY : this.#sets[cls]!;
+    this.#needs.push(state);
+    this.#denies.push(ANY);
+    this.#sets.push(sets);
+    this.#kinds.push(sets === ANY ? 'pure' : 'strict');
+    return this.#ops.push(this.#ops[cls]!) - 1;
+  }
+
   #keyOf({ f, value, output, outcome, process = -1 }: ModelOp): number {
     let fCode = this.#fCodes.get(f);
     if (fCode === undefined) {

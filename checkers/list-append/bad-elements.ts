@@ -4,9 +4,10 @@
  * scan.
  */
 import { NONE, TYPE } from '../../src/index.ts';
+import { repeated, surplus } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
 import { rowOf } from '../lib/transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import { keyText, labelsOf, microValueText, readSubject, wordText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import type { Search } from './read-anomalies.ts';
 
@@ -64,6 +65,7 @@ function report({ history, lists, findings }: Search, { type, micro, word }: Bad
     const reader = rowOf(table, micro);
     const { rows, names } = labelsOf(writer === NONE ? [reader] : [reader, writer]);
     const element = wordText(table, word);
+    const subject = readSubject(history, table, micro);
     const isOnce = writer === NONE ? '' : `, though ${names[1]} appended it once`;
     const why: Readonly<Record<BadElement['type'], string>> = {
       G1a: `but ${element} was appended by ${names[1]}, which failed`,
@@ -71,6 +73,10 @@ function report({ history, lists, findings }: Search, { type, micro, word }: Bad
       'garbage-read': `but ${element} was never appended to it`,
     };
     const message = `T1 read ${microValueText(table, micro)} of ${keyText(table, key)}, ${why[type]}`;
-    return txnAnomaly({ history, table, type, rows, message, argument: [`${message}.`], key });
+    const mismatch =
+      type === 'duplicate-elements'
+        ? repeated(subject, table.valueOf(word))
+        : surplus(subject, [table.valueOf(word)], table.length[micro]);
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument: [`${message}.`], key });
   });
 }

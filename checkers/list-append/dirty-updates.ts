@@ -4,9 +4,10 @@
  * state.
  */
 import { NONE, TYPE } from '../../src/index.ts';
+import { surplus } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
 import { rowOf } from '../lib/transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import { keyText, labelsOf, microValueText, readSubject, wordText } from '../lib/transactions/txn-text.ts';
 import type { Search } from './read-anomalies.ts';
 
 interface Element {
@@ -52,6 +53,11 @@ function report({ history, lists, findings }: Search, { micro, failed, over }: D
       `T1 failed, and yet T2 appended ${wordText(table, over.word)} to ${keyText(table, key)} on top of ` +
       `its ${wordText(table, failed.word)}: ${names[2]} read ${microValueText(table, micro)}`;
     const argument = [`${message}.`, 'The writes of an aborted transaction must not be visible.'];
-    return txnAnomaly({ history, table, type, rows, message, argument, key });
+    const mismatch = surplus(
+      readSubject(history, table, micro),
+      [table.valueOf(failed.word)],
+      table.length[micro],
+    );
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument, key });
   });
 }

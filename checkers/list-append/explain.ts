@@ -2,11 +2,12 @@
  * Explains a dependency between two transactions: which appended what, which read it and, for a version
  * order, a read that shows the order.
  */
-import { assert, NONE } from '../../src/index.ts';
+import { assert, type Mismatch, NONE } from '../../src/index.ts';
+import { lacking } from '../lib/mismatch.ts';
 import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
 import { EDGE } from '../lib/transactions/edge-types.ts';
 import type { Clause, DataClause, Names } from '../lib/transactions/evidence.ts';
-import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
+import { keyText, microValue, microValueText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import { elementText, Observations } from './observations.ts';
 
@@ -78,14 +79,22 @@ function rw(claim: Claim): Clause | undefined {
   if (next === undefined) return undefined;
   const read = `${names.from} read ${microValueText(table, micro)} of ${keyText(table, key)}`;
   const appended = `${names.to} appended ${elementText(table, next)}`;
+  const mismatch = (subject: string): Mismatch =>
+    lacking(subject, [microValue(table, next)], Math.max(0, table.length[micro]!));
   if (isLate(lists, next)) {
     return {
       text: `${read} and ${appended} later (no read observed it)`,
+      read: { micro, mismatch },
       ...aboutKey(claim),
     };
   }
   const { text, row } = observationOf(claim, next);
-  return { text: `${read} and ${appended} next (${text})`, ...aboutKey(claim), witnesses: [row] };
+  return {
+    text: `${read} and ${appended} next (${text})`,
+    ...aboutKey(claim),
+    witnesses: [row],
+    read: { micro, mismatch },
+  };
 }
 
 function aboutKey({ lists: { table }, micro }: Claim): Pick<Clause, 'key'> {

@@ -5,7 +5,7 @@
  * cycles are not.
  */
 import { NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { lostUpdateMismatch, txnAnomaly } from '../lib/transactions/evidence.ts';
 import { rowOf } from '../lib/transactions/txn-table.ts';
 import { keyText, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
@@ -95,6 +95,7 @@ function report({ history, lists, findings }: Search, updates: readonly Update[]
       ...(more === '' ? [] : [`So did operations ${more}${all.length > LISTED_MAX ? ', …' : ''}.`]),
     ];
     const rows = [rowOf(table, one.read), rowOf(table, other.read)];
-    return txnAnomaly({ history, table, type, rows, message, argument, key, detail: { ops: all } });
+    const mismatch = lostUpdateMismatch(history, table, [one.read, other.read]);
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument, key, detail: { ops: all } });
   });
 }

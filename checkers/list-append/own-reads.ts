@@ -5,8 +5,17 @@
  * `prefilter.ts` selects the transactions to examine.
  */
 import { NONE } from '../../src/index.ts';
+import { describeOp } from '../lib/describe-op.ts';
+import { surplus, valueSide, wrongValue } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
-import { keyText, listText, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import {
+  keyText,
+  listText,
+  microValue,
+  microValueText,
+  readSubject,
+  wordText,
+} from '../lib/transactions/txn-text.ts';
 import type { Lists } from './lists.ts';
 import { Prefilter } from './prefilter.ts';
 import type { Search } from './read-anomalies.ts';
@@ -63,7 +72,21 @@ function findInternal({ history, lists, findings }: Search, row: number): void {
       const message =
         `T1 read ${microValueText(table, micro)} of ${keyText(table, key)}, and its own earlier reads and ` +
         `appends require ${expected}`;
-      return txnAnomaly({ history, table, type, rows: [row], message, argument: [`${message}.`], key });
+      const mismatch = wrongValue(
+        readSubject(history, table, micro),
+        before.isWhole ? valueSide(before.words.map((word) => table.valueOf(word))) : expected,
+        microValue(table, micro),
+      );
+      return txnAnomaly({
+        history,
+        table,
+        type,
+        mismatch,
+        rows: [row],
+        message,
+        argument: [`${message}.`],
+        key,
+      });
     });
     return;
   }
@@ -83,7 +106,20 @@ function findFutureRead({ history, lists, findings }: Search, row: number): void
       const element = wordText(table, table.words[table.at[micro]!]!);
       findings.add(type, () => {
         const message = `T1 read ${element} of ${keyText(table, key)} before it appended ${element} itself`;
-        return txnAnomaly({ history, table, type, rows: [row], message, argument: [`${message}.`], key });
+        const mismatch = surplus(
+          `a read of ${keyText(table, key)} before the append in ${describeOp(history, table.invoke[row]!)}`,
+          [microValue(table, micro)],
+        );
+        return txnAnomaly({
+          history,
+          table,
+          type,
+          mismatch,
+          rows: [row],
+          message,
+          argument: [`${message}.`],
+          key,
+        });
       });
       return;
     }

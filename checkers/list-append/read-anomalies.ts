@@ -3,11 +3,18 @@
  * are reported by `bad-elements.ts`.
  */
 import { type History, NONE } from '../../src/index.ts';
+import { valueSide, wrongValue } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
 import type { Findings } from '../lib/transactions/findings.ts';
-import type { TxnTable } from '../lib/transactions/txn-table.ts';
-import { rowOf } from '../lib/transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import { rowOf, type TxnTable } from '../lib/transactions/txn-table.ts';
+import {
+  keyText,
+  labelsOf,
+  microValue,
+  microValueText,
+  readSubject,
+  wordText,
+} from '../lib/transactions/txn-text.ts';
 import type { Appends } from './appends.ts';
 import type { Lists } from './lists.ts';
 
@@ -44,7 +51,12 @@ export function findIncompatible({ history, lists, findings }: Search): void {
         `${both}.`,
         'Lists only grow, so of any two states of a key, one is a prefix of the other.',
       ];
-      return txnAnomaly({ history, table, type, rows, message, argument, key });
+      const mismatch = wrongValue(
+        `position ${position + 1} of ${readSubject(history, table, micro)}, which must agree with op ${table.invoke[rowOf(table, other)]}`,
+        valueSide(table.valueOf(wordAt(other, position))),
+        table.valueOf(wordAt(micro, position)),
+      );
+      return txnAnomaly({ history, table, type, mismatch, rows, message, argument, key });
     });
   }
 }
@@ -84,7 +96,12 @@ function reportIntermediate({ history, lists, findings }: Search, micro: number)
       `T1 read ${microValueText(table, micro)} of ${keyText(table, key)}, which ends with ` +
       `${wordText(table, word)}: T2 appended that, and then more to the key`;
     const argument = [`${message}.`, 'So T1 saw an intermediate state of T2.'];
-    return txnAnomaly({ history, table, type, rows, message, argument, key });
+    const mismatch = wrongValue(
+      readSubject(history, table, micro),
+      `a list that does not end with ${wordText(table, word)}`,
+      microValue(table, micro),
+    );
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument, key });
   });
 }
 

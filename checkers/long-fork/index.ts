@@ -23,6 +23,7 @@ import {
 import { onNode } from '../lib/describe-op.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
+import { resultSubject, textSide, WRITTEN, wrongValue } from '../lib/mismatch.ts';
 import { parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { type Group, type GroupRead, isMalformed, type Parsed, parse, type Unwritten } from './reads.ts';
@@ -131,6 +132,11 @@ function fork({ history, parsed, group, earlier: a, later: b }: Fork): Omit<Anom
       : cycle({ a: a.index, b: b.index, x, y, writeX, writeY });
   return {
     message: `${who(a)} saw key ${x} but not ${y}, and ${who(b)} saw ${y} but not ${x}`,
+    mismatch: {
+      subject: `the keys that ${who(b)} saw written, given that op ${a.index} saw key ${x} without ${y}`,
+      expected: textSide(`key ${y} only together with key ${x}`),
+      observed: textSide(`key ${y} without key ${x}`),
+    },
     steps: [
       `Operation ${a.index} saw key ${x} written and ${y} not yet, so ${x} was written before ${y}.`,
       `Operation ${b.index} saw key ${y} written and ${x} not yet, so ${y} was written before ${x}.`,
@@ -177,6 +183,7 @@ function unwritten(
       : `the write of it, operation ${write.index}, began only later`;
   return {
     message: `process ${history.processAt(index)}'s read${onNode(history, index)} (op ${index}) saw ${value} of key ${key}, but ${why}`,
+    mismatch: wrongValue(resultSubject(history, index, key), WRITTEN, value),
     ops: same ? [write.index, index].sort((a, b) => a - b) : [index],
     rulesOut: ['read-committed'],
     detail: { key, value },

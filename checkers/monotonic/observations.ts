@@ -1,6 +1,7 @@
 /** Counter observations: tracks the largest value per key, either per process or globally. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
 import type { Findings } from '../lib/findings.ts';
+import { resultSubject, wrongValue } from '../lib/mismatch.ts';
 import { clockFor } from '../lib/wording.ts';
 
 export type OrderScope = 'process' | 'realtime';
@@ -88,6 +89,11 @@ export class Observations {
       message:
         `${where}process ${history.processAt(after.index)} ${did} ${after.number} (operation ${after.index}), ` +
         `although ${who} had ${had} ${before.number} before (operation ${before.index})`,
+      mismatch: wrongValue(
+        resultSubject(history, after.index),
+        after.isOwn ? `more than ${before.number}` : { kind: 'range', min: before.number },
+        after.number,
+      ),
       steps: [
         `Operation ${before.index} returned ${before.number} and completed at ${completed}.`,
         `Operation ${after.index} began after that, at ${began}, and returned ${after.number}.`,

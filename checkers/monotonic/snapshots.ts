@@ -4,6 +4,8 @@
  * real time, is an anomaly. Relay nodes keep the number of edges linear.
  */
 import type { Anomaly, History } from '../../src/index.ts';
+import { describeOp } from '../lib/describe-op.ts';
+import { textSide } from '../lib/mismatch.ts';
 import { components } from '../lib/transactions/components.ts';
 import type { ObservationsInput } from './observations.ts';
 
@@ -133,8 +135,14 @@ export class Snapshots {
 
 function explain(history: History, cycle: readonly Snapshot[]): Omit<Anomaly, 'type'> {
   const ops = cycle.map(({ index }) => index);
+  const [start, end] = [cycle[0]!, cycle.at(-1)!];
   return {
     message: `operations ${ops.join(', ')} have no order in which every counter only grows`,
+    mismatch: {
+      subject: `the order of ${describeOp(history, start.index)} and ${describeOp(history, end.index)}`,
+      expected: textSide(`op ${start.index} before op ${end.index}, as the rest of the cycle requires`),
+      observed: textSide(`op ${end.index} first, because ${reasonOf(history, end, start)}`),
+    },
     steps: cycle.map((first, i) => {
       const second = cycle[(i + 1) % cycle.length]!;
       return `Operation ${first.index} precedes operation ${second.index}, because ${reasonOf(history, first, second)}.`;

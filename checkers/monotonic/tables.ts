@@ -1,9 +1,10 @@
 /** Checks rows with values and timestamps: each read on its own, and the last read against all adds. */
 
-import type { Anomaly, History, Key } from '../../src/index.ts';
+import type { Anomaly, History, Key, Mismatch } from '../../src/index.ts';
 import { onNode } from '../lib/describe-op.ts';
 import { type Findings, formatValue, malformed } from '../lib/findings.ts';
 import type { Skipped } from '../lib/malformed-responses.ts';
+import { lacking, misordered, repeated, resultSubject } from '../lib/mismatch.ts';
 
 interface Row {
   readonly value: number;
@@ -83,6 +84,7 @@ export class Tables {
           'lost-row',
           { read: last.index, adds: [add] },
           `lacks the row with value ${value}, which operation ${add} had added before`,
+          (result) => lacking(`the values in ${result}`, [value], last.rows.length),
         );
       }
     }
@@ -125,7 +127,13 @@ export class Tables {
     const text =
       `shows value ${earlier.value} with timestamp ${earlier.timestamp}, and the smaller value ${later.value} with ` +
       `the later timestamp ${later.timestamp}`;
-    this.#add('timestamp-inversion', { read, adds: this.#addsOf(read, [earlier.value, later.value]) }, text);
+    this.#add(
+      'timestamp-inversion',
+      { read, adds: this.#addsOf(read, [earlier.value, later.value]) },
+      text,
+      (result) =>
+        misordered(`the values by timestamp in ${result}`, String(later.value), String(earlier.value)),
+    );
   }
 
   #checkDuplicates(read: number, rows: readonly Row[]): void {
@@ -136,6 +144,7 @@ export class Tables {
           'duplicate-row',
           { read, adds: this.#addsOf(read, [value]) },
           `shows the value ${value} twice`,
+          (result) => repeated(`the values in ${result}`, value),
         );
         return;
       }
@@ -148,7 +157,12 @@ export class Tables {
     return values.flatMap((value) => adds.get(value) ?? []);
   }
 
-  #add(type: string, { read, adds }: { read: number; adds: readonly number[] }, text: string): void {
+  #add(
+    type: string,
+    { read, adds }: { read: number; adds: readonly number[] },
+    text: string,
+    mismatch: (result: string) => Mismatch,
+  ): void {
     const { history, findings } = this.#input;
     const key = history.keyAt(read);
     const where = key === undefined ? '' : `key ${key}: `;
@@ -156,6 +170,7 @@ export class Tables {
       type,
       (): Omit<Anomaly, 'type'> => ({
         message: `${where}process ${history.processAt(read)}'s read${onNode(history, read)} (op ${read}) ${text}`,
+        mismatch: mismatch(resultSubject(history, read)),
         ops: [...adds, read].sort((a, b) => a - b),
         ...(key === undefined ? {} : { key }),
       }),

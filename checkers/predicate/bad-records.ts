@@ -4,9 +4,11 @@
  * its record, so two successful deletes saw and changed the same state (lost update).
  */
 import { NONE, TYPE } from '../../src/index.ts';
+import { describeOp } from '../lib/describe-op.ts';
+import { repeated, surplus, wrongValue } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
 import { rowOf } from '../lib/transactions/txn-table.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import { keyText, labelsOf, microValueText, readSubject, wordText } from '../lib/transactions/txn-text.ts';
 import { lifeOf, type Search } from './predicates.ts';
 
 type BadType = 'G1a' | 'G1b' | 'duplicate-elements' | 'garbage-read';
@@ -106,8 +108,15 @@ function report({ history, predicates, findings }: Search, { type, micro, word }
     };
     const isRead = table.f[micro] === codes.read;
     const did = isRead ? `read ${microValueText(table, micro)} of` : `deleted ${record} from`;
+    const subject = isRead
+      ? readSubject(history, table, micro)
+      : `the rows of ${keyText(table, key)} that ${describeOp(history, table.invoke[rows[0]!]!)} found`;
     const message = `T1 ${did} ${keyText(table, key)}, ${why[type]}`;
-    return txnAnomaly({ history, table, type, rows, message, argument: [`${message}.`], key });
+    const mismatch =
+      type === 'duplicate-elements'
+        ? repeated(subject, table.valueOf(word))
+        : surplus(subject, [table.valueOf(word)], isRead ? table.length[micro] : undefined);
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument: [`${message}.`], key });
   });
 }
 
@@ -121,7 +130,12 @@ function findLostUpdates({ history, predicates, findings }: Search): void {
         `${message}.`,
         'A delete succeeds only if its row exists, so each must precede the other.',
       ];
-      return txnAnomaly({ history, table, type, rows: txns, message, argument, key });
+      const mismatch = wrongValue(
+        `the number of transactions that deleted ${wordText(table, word)} from ${keyText(table, key)}`,
+        { kind: 'range', max: 1 },
+        txns.length,
+      );
+      return txnAnomaly({ history, table, type, mismatch, rows: txns, message, argument, key });
     });
   }
 }

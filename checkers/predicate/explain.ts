@@ -2,11 +2,12 @@
  * Explains a dependency between two transactions: which inserted or deleted a row, and which saw or missed
  * it. Prefers the explanation with the fewest assumptions.
  */
-import { assert, NONE, TYPE } from '../../src/index.ts';
+import { assert, type Mismatch, NONE, TYPE } from '../../src/index.ts';
+import { lacking, surplus } from '../lib/mismatch.ts';
 import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
 import { EDGE } from '../lib/transactions/edge-types.ts';
 import type { Clause, Names } from '../lib/transactions/evidence.ts';
-import { keyText, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import { keyText, microValue, microValueText, wordText } from '../lib/transactions/txn-text.ts';
 import { LAYERS, type Layer } from './graph.ts';
 import { type Inference, type Inferences, observedBy, REASONS } from './inferences.ts';
 import { lifeOf, type Predicates } from './predicates.ts';
@@ -136,7 +137,16 @@ export class Explainer {
     if (step.type === EDGE.wr)
       return { ...about, text: `${names.from} ${did.inserted} and ${names.to} ${saw}` };
     const change = support.layer === 'item' ? did.deleted : `inserted ${record}, which is not in it`;
-    return { ...about, text: `${names.from} ${saw} of ${keyText(table, key)} and ${names.to} ${change}` };
+    const elements = [microValue(table, records.insertAt[slot]!)];
+    const mismatch = (subject: string): Mismatch =>
+      support.layer === 'item'
+        ? surplus(subject, elements, table.length[read])
+        : lacking(subject, elements, table.length[read]);
+    return {
+      ...about,
+      text: `${names.from} ${saw} of ${keyText(table, key)} and ${names.to} ${change}`,
+      read: { micro: read, mismatch },
+    };
   }
 
   #conclusionClause(inference: Inference, names: Names): Pick<Clause, 'text' | 'witnesses'> {

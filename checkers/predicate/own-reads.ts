@@ -5,8 +5,9 @@
  * of Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995).
  */
 import { NONE, TYPE } from '../../src/index.ts';
+import { lacking, surplus } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
-import { keyText, labelsOf, microValueText, wordText } from '../lib/transactions/txn-text.ts';
+import { keyText, labelsOf, microValueText, readSubject, wordText } from '../lib/transactions/txn-text.ts';
 import type { Predicates, Search } from './predicates.ts';
 
 type OwnType = 'internal' | 'future-read' | 'phantom';
@@ -156,10 +157,27 @@ function report({ history, predicates, findings }: Search, txn: number, violatio
     const key = table.key[micro]!;
     const { rows, names } = labelsOf(other === undefined ? [txn] : [txn, other]);
     const message = `T1 read ${microValueText(table, micro)} of ${keyText(table, key)} ${what}`;
+    const isShown = table.words
+      .subarray(table.at[micro]!, table.at[micro]! + table.length[micro]!)
+      .includes(word);
     const slot = records.slots.find(key, word);
     const did = records.inserter[slot] === other ? 'inserted' : 'deleted';
     const who =
       other === undefined || names.length < 2 ? [] : [`${names[1]} ${did} ${wordText(table, word)}.`];
-    return txnAnomaly({ history, table, type, rows, message, argument: [`${message}.`, ...who], key });
+    const mismatch = (isShown ? surplus : lacking)(
+      readSubject(history, table, micro),
+      [table.valueOf(word)],
+      table.length[micro],
+    );
+    return txnAnomaly({
+      history,
+      table,
+      type,
+      mismatch,
+      rows,
+      message,
+      argument: [`${message}.`, ...who],
+      key,
+    });
   });
 }

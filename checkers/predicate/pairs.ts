@@ -9,6 +9,8 @@
 import type { Anomaly, History, Key } from '../../src/index.ts';
 import { canonicalText } from '../lib/canonical.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
+import { describeOp } from '../lib/describe-op.ts';
+import { wrongValue } from '../lib/mismatch.ts';
 import { boundaryOf } from '../lib/transactions/consistency-models.ts';
 import type { Findings } from '../lib/transactions/findings.ts';
 import { PAIR_INSERT, type PairInsert, pairOf } from './shape.ts';
@@ -74,6 +76,11 @@ function pairAnomaly(history: History, pair: readonly [Attempt, Attempt], count:
   return {
     type: 'G2',
     message: `T1 inserted ${id(one)} and T2 inserted ${id(other)}, each because there was no row of key ${key}`,
+    mismatch: wrongValue(
+      `the number of successful inserts for key ${key}, among them ${describeOp(history, one.index)} and ${describeOp(history, other.index)}`,
+      { kind: 'range', max: 1 },
+      count,
+    ),
     steps: [
       `T1 is ${noun(one)} (insert ${id(one)}).`,
       `T2 is ${noun(other)} (insert ${id(other)}).`,

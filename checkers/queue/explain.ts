@@ -2,6 +2,7 @@
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
 import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
+import { forKey, textSide } from '../lib/mismatch.ts';
 import type { Overtaking } from './reorderings.ts';
 
 export function explainOvertaking(history: History, overtaking: Overtaking): Omit<Anomaly, 'type'> {
@@ -17,6 +18,11 @@ export function explainOvertaking(history: History, overtaking: Overtaking): Omi
   const waiting = overtaken.take === NONE ? 'and never dequeued' : 'and was still in the queue';
   return {
     message: `${keyPrefix(part.key)}${output}, although ${first} was enqueued before it ${waiting}`,
+    mismatch: {
+      subject: `the dequeues up to ${describeOp(history, overtaker.take)}${forKey(part.key)}`,
+      expected: textSide(`${first} before ${second}`),
+      observed: textSide(`${second} while ${first} was still in the queue`),
+    },
     steps: [
       `The enqueue of ${first}, operation ${overtaken.enqueue}, completed at ${at(done)}.`,
       `The enqueue of ${second}, operation ${overtaker.enqueue}, began at ${at(overtaker.enqueue)}: ${first} was ahead of it.`,

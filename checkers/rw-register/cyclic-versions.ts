@@ -3,6 +3,7 @@
  * order. The assumption is then false for that key, regardless of transaction isolation.
  */
 
+import { textSide } from '../lib/mismatch.ts';
 import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
 import { findCycles } from '../lib/transactions/cycles.ts';
 import { EdgeList } from '../lib/transactions/dependency-graph.ts';
@@ -77,7 +78,12 @@ export function reportVersionCycles(
       const message =
         `${keyText(table, key)} has cyclic versions, ${[...values, values[0]].join(', ')}: ` +
         'its transactions do not show the order of versions that was assumed';
-      return txnAnomaly({ history, table, type, rows, message, argument, key });
+      const mismatch = {
+        subject: `the order of the versions of ${keyText(table, key)}`,
+        expected: textSide('an order without a cycle'),
+        observed: textSide([...values, values[0]].join(' before ')),
+      };
+      return txnAnomaly({ history, table, type, mismatch, rows, message, argument, key });
     });
   }
 }

@@ -1,9 +1,10 @@
 /** Explains a dependency between two transactions: what each wrote and read, and which version came later. */
-import { assert, NONE } from '../../src/index.ts';
+import { assert, type Mismatch, NONE } from '../../src/index.ts';
+import { wrongValue } from '../lib/mismatch.ts';
 import type { CycleStep } from '../lib/transactions/cycle-kinds.ts';
 import { EDGE } from '../lib/transactions/edge-types.ts';
 import type { Clause, DataClause, Names } from '../lib/transactions/evidence.ts';
-import { keyText } from '../lib/transactions/txn-text.ts';
+import { keyText, microValue } from '../lib/transactions/txn-text.ts';
 import { ROLE } from './accesses.ts';
 import type { Pair, Reasons } from './reasons.ts';
 import type { Registers } from './registers.ts';
@@ -79,5 +80,12 @@ function laterWrite(registers: Registers, reasons: Reasons, { step, names, pair 
   };
   const source = reasons.sourceOf(pair);
   const text = source === 'initial' || source === 'wfr' ? texts[source] : texts.other;
-  return { text, key: table.keyAt(number).key, witnesses: reasons.rowsOf(pair) };
+  const clause = { text, key: table.keyAt(number).key, witnesses: reasons.rowsOf(pair) };
+  if (step.type === EDGE.ww) return clause;
+  const micro = [...microsWith(registers, step.from, ROLE.read)].find(
+    (each) => registers.accesses.version[each] === pair.earlier,
+  )!;
+  const mismatch = (subject: string): Mismatch =>
+    wrongValue(subject, `${later} or a later value`, microValue(table, micro));
+  return { ...clause, read: { micro, mismatch } };
 }

@@ -5,7 +5,7 @@
  * cycles are not.
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
-import { txnAnomaly } from '../lib/transactions/evidence.ts';
+import { lostUpdateMismatch, txnAnomaly } from '../lib/transactions/evidence.ts';
 import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
 import { ROLE } from './accesses.ts';
 import type { Search } from './read-anomalies.ts';
@@ -93,6 +93,7 @@ function report({ history, registers: { table }, findings }: Search, updates: re
       ...(more === '' ? [] : [`So did operations ${more}${all.length > LISTED_MAX ? ', …' : ''}.`]),
     ];
     const rows = [one.row, other.row];
-    return txnAnomaly({ history, table, type, rows, message, argument, key, detail: { ops: all } });
+    const mismatch = lostUpdateMismatch(history, table, [one.read, other.read]);
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument, key, detail: { ops: all } });
   });
 }

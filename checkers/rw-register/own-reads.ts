@@ -4,8 +4,9 @@
  * must not return a value that the transaction writes only later.
  */
 import { LENGTH_NULL, NONE, TYPE } from '../../src/index.ts';
+import { valueSide, WRITTEN, wrongValue } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
-import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
+import { keyText, microValue, microValueText, readSubject } from '../lib/transactions/txn-text.ts';
 import type { Search } from './read-anomalies.ts';
 import { codesOf } from './shape.ts';
 
@@ -70,7 +71,21 @@ function reportInternal(
     const message =
       `T1 read ${microValueText(table, micro)} of ${keyText(table, key)}, ` +
       `which it had ${did === 'read' ? 'read as' : 'written as'} ${microValueText(table, before)} just before`;
-    return txnAnomaly({ history, table, type, rows: [row], message, argument: [`${message}.`], key });
+    const mismatch = wrongValue(
+      readSubject(history, table, micro),
+      valueSide(microValue(table, before)),
+      microValue(table, micro),
+    );
+    return txnAnomaly({
+      history,
+      table,
+      type,
+      mismatch,
+      rows: [row],
+      message,
+      argument: [`${message}.`],
+      key,
+    });
   });
 }
 
@@ -80,6 +95,16 @@ function reportFuture({ history, registers: { table }, findings }: Search, { row
     const key = table.key[micro]!;
     const value = microValueText(table, micro);
     const message = `T1 read ${value} of ${keyText(table, key)} before it wrote ${value} itself`;
-    return txnAnomaly({ history, table, type, rows: [row], message, argument: [`${message}.`], key });
+    const mismatch = wrongValue(readSubject(history, table, micro), WRITTEN, microValue(table, micro));
+    return txnAnomaly({
+      history,
+      table,
+      type,
+      mismatch,
+      rows: [row],
+      message,
+      argument: [`${message}.`],
+      key,
+    });
   });
 }

@@ -3,9 +3,10 @@
  * never written.
  */
 import { type History, LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
+import { NOT_ABORTED, NOT_INTERMEDIATE, WRITTEN, wrongValue } from '../lib/mismatch.ts';
 import { txnAnomaly } from '../lib/transactions/evidence.ts';
 import type { Findings } from '../lib/transactions/findings.ts';
-import { keyText, labelsOf, microValueText } from '../lib/transactions/txn-text.ts';
+import { keyText, labelsOf, microValue, microValueText, readSubject } from '../lib/transactions/txn-text.ts';
 import type { Registers } from './registers.ts';
 import { codesOf } from './shape.ts';
 
@@ -59,6 +60,8 @@ function report({ history, registers, findings }: Search, type: BadRead, { row, 
       'garbage-read': 'but that value was never written to it',
     };
     const message = `T1 read ${value} of ${keyText(table, key)}, ${why[type]}`;
-    return txnAnomaly({ history, table, type, rows, message, argument: [`${message}.`], key });
+    const expected = { G1a: NOT_ABORTED, G1b: NOT_INTERMEDIATE, 'garbage-read': WRITTEN }[type];
+    const mismatch = wrongValue(readSubject(history, table, micro), expected, microValue(table, micro));
+    return txnAnomaly({ history, table, type, mismatch, rows, message, argument: [`${message}.`], key });
   });
 }

@@ -2,8 +2,10 @@
  * Explains a violated session guarantee. The witness is a read, the earlier operations of its session or of
  * the sessions it read from, and the edges that show the version read to be older than one it had to see.
  */
-import type { Anomaly, AnomalyEdge, History } from '../../src/index.ts';
-import { inOrder } from '../lib/describe-op.ts';
+import type { Anomaly, AnomalyEdge, History, Mismatch } from '../../src/index.ts';
+import { describeOp, inOrder } from '../lib/describe-op.ts';
+import { formatValue } from '../lib/findings.ts';
+import { misordered, resultSubject, wrongValue } from '../lib/mismatch.ts';
 import { IN_ORDER } from '../lib/weak-isolation/models.ts';
 import { INITIAL } from '../lib/weak-isolation/observations.ts';
 import type { Recorded } from '../lib/weak-isolation/recorded.ts';
@@ -62,6 +64,7 @@ export class Evidence {
     return {
       type: `${last.breaks ?? this.#orderBroken(described)}-violation`,
       message: cycleMessage(described.map(({ clause }) => clause)),
+      mismatch: this.#mismatch(described),
       steps: [
         ...described.flatMap(({ edge, clause, grounds }) => [
           ...grounds,
@@ -87,6 +90,23 @@ export class Evidence {
     const { session } = this.#input.recorded.sessions;
     const views = edges.filter(({ reason }) => reason === 'RYW' || reason === 'MR' || reason === 'seen');
     return views.some(({ by }) => session[by] !== session[views[0]!.by]);
+  }
+
+  /** A read that is older than a version that it had to see, or else two writes in the wrong order. */
+  #mismatch(described: readonly EdgeExplanation[]): Mismatch {
+    const { history, recorded } = this.#input;
+    const { op, versions } = recorded.txns;
+    const describer = this.#describer;
+    const writtenBy = (write: number): unknown =>
+      write === INITIAL ? null : versions.valueOf(describer.versionNumber(write));
+    const read = described.findLast(({ breaks }) => breaks !== undefined);
+    const { from, to, by } = (read ?? described.find(({ edge }) => edge.reason !== 'version')!).edge;
+    if (read === undefined) {
+      const subject = `the order of ${describeOp(history, op[from]!)} and ${describeOp(history, op[to]!)}`;
+      return misordered(subject, describer.version(from), describer.version(to));
+    }
+    const subject = resultSubject(history, op[by]!, describer.key(from));
+    return wrongValue(subject, `${formatValue(writtenBy(from))} or a later value`, writtenBy(to));
   }
 
   #edge({ edge, clause }: EdgeExplanation): AnomalyEdge {

@@ -2,6 +2,7 @@
 import { type Anomaly, type AnomalyEdge, type History, NONE } from '../../src/index.ts';
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
+import { lacking, resultSize, resultSubject } from '../lib/mismatch.ts';
 import { msOf } from '../lib/wording.ts';
 import type { ElementResult } from './timelines.ts';
 
@@ -31,6 +32,7 @@ export function lostElement(history: History, elementResult: ElementResult): Exp
       : [`Operation ${present} is the latest read that shows it; it began at ${describer.at(present)}.`];
   return {
     message: describer.missingFrom('the last read'),
+    mismatch: lacking(resultSubject(history, absent), [describer.value], resultSize(history, absent)),
     steps: [
       describer.proven(),
       ...last,
@@ -58,6 +60,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
         ];
   return {
     message: again === NONE ? missing : `${missing}; it came back only after it was added again`,
+    mismatch: lacking(resultSubject(history, absent), [describer.value], resultSize(history, absent)),
     steps: [
       describer.proven(),
       `Operation ${absent}, a read, began at ${describer.at(absent)}, and does not show it.`,

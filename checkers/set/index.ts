@@ -22,6 +22,7 @@ import {
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { Findings, formatValue, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
+import { lacking, resultSize, resultSubject } from '../lib/mismatch.ts';
 import { parseOptions } from '../lib/options.ts';
 import { isMalformed, type SetPart, setsOf } from '../lib/sets/set-part.ts';
 import { isOfSets } from '../lib/sets/suggestion.ts';
@@ -165,6 +166,7 @@ class FinalReads {
     const dissent = rival === undefined ? '' : `; a concurrent read ${completed(rival)} still shows it`;
     return {
       message: `${keyPrefix(part.key)}the final read ${completed(read)} lacks element ${text}, which was added ${completed(add)}${dissent}`,
+      mismatch: lacking(resultSubject(history, read), [element], resultSize(history, read)),
       steps: [
         `Operation ${add}, the add of ${text}, completed at ${at(done)}.`,
         `Operation ${read}, a read, began at ${at(read)}, and does not show ${text}.`,

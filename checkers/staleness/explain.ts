@@ -2,6 +2,7 @@
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
 import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
+import { forKey, resultSubject, textSide, WRITTEN, wrongValue } from '../lib/mismatch.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import type { Lag } from './lags.ts';
 import type { Register } from './versions.ts';
@@ -50,6 +51,11 @@ export class Explainer {
       message:
         `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} returned ${this.#value(old)}, ` +
         `which ${this.#value(newer)} had replaced by ${at(there)}: the read was ${behind} behind, and the bound is ${bound}`,
+      mismatch: {
+        subject: resultSubject(this.#history, index),
+        expected: textSide(`a value within the staleness bound of ${bound}`),
+        observed: textSide(`${this.#value(old)}, which ${this.#value(newer)} had replaced: ${behind} behind`),
+      },
       steps: [
         this.#olderBecause(old, newer, at),
         `${this.#value(newer)} was there at ${at(there)}, when ${this.#shows(newer)} completed.`,
@@ -81,6 +87,11 @@ export class Explainer {
       message:
         `${keyPrefix(this.#register.key)}the versions ${a} and ${b} were read in turn: ` +
         `whichever was written first, a read of it came more than ${msOf(boundNs)} ms too late`,
+      mismatch: {
+        subject: `the staleness of the reads of ${a} and ${b}${forKey(this.#register.key)}`,
+        expected: { kind: 'range', max: msOf(boundNs), unit: 'ms' },
+        observed: textSide(`more than ${msOf(boundNs)} ms, whichever was written first`),
+      },
       steps: orders,
       ...this.#common([...this.#opsOf(outer), ...this.#opsOf(inner)], ['linearizable']),
       detail: { boundMs: msOf(boundNs), versions: [a, b] },
@@ -118,6 +129,11 @@ export class Explainer {
       write === NONE
         ? 'which was never written, or whose write had failed'
         : `whose write, operation ${write}, began only after the read had completed`;
-    return { message: `${output}, ${why}`, ...this.#common([index, write], ['read-uncommitted']) };
+    const mismatch = wrongValue(
+      resultSubject(this.#history, index),
+      WRITTEN,
+      this.#register.values.values[version],
+    );
+    return { message: `${output}, ${why}`, mismatch, ...this.#common([index, write], ['read-uncommitted']) };
   }
 }

@@ -2,9 +2,10 @@
  * Explains losses: a single lost value, or more missing values than indeterminate dequeues can have taken.
  */
 import type { Anomaly, History } from '../../src/index.ts';
-import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { completionsOf, describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
-import type { QueuePart } from '../lib/queues/queue-part.ts';
+import { forKey, lacking, wrongValue } from '../lib/mismatch.ts';
+import { type QueuePart, takesOf } from '../lib/queues/queue-part.ts';
 import { counted, listed } from '../lib/wording.ts';
 import type { Losses } from './losses.ts';
 
@@ -25,8 +26,19 @@ export function explainLoss(history: History, { part, losses }: Lost, enqueue: n
   const at = timesOf(history, [done, finalRead]);
   const put = `${keyPrefix(part.key)}element ${formatValue(value)} was enqueued ${completionsOf(history, [enqueue])(enqueue)}`;
   const saw = history.fAt(finalRead) === 'drain' ? 'a drain' : 'a dequeue that found nothing';
+  const until = `up to ${describeOp(history, finalRead)}${forKey(part.key)}`;
+  // A value that was enqueued several times may have been dequeued too, but not often enough.
+  const takeCount = takesOf(part, part.elements.code(value)).length;
   return {
     message: `${put} but never dequeued, although the queue was empty later`,
+    mismatch:
+      takeCount === 0
+        ? lacking(`the values dequeued ${until}`, [value])
+        : wrongValue(
+            `the number of times that ${formatValue(value)} was dequeued, ${until}`,
+            { kind: 'range', min: takeCount + 1 },
+            takeCount,
+          ),
     steps: [
       `The enqueue of ${formatValue(value)}, operation ${enqueue}, completed at ${at(done)}.`,
       `Operation ${finalRead}, ${saw}, began at ${at(finalRead)}: nothing was left when it ended, ` +
@@ -56,6 +68,11 @@ export function explainLosses(history: History, { part, losses }: Lost): Explain
   const isOne = takers.length === 1;
   return {
     message: `${never}, and only ${unknown} can have taken one${isOne ? '' : ' each'}: ${least}`,
+    mismatch: wrongValue(
+      `the number of enqueued values that no dequeue returned, up to ${describeOp(history, finalRead)}${forKey(part.key)}`,
+      { kind: 'range', max: takers.length },
+      missing.length,
+    ),
     steps: [
       `${counted(missing.length, 'value')} had been enqueued when operation ${finalRead} began, ` +
         'which saw the queue empty; nothing was dequeued after it.',

@@ -22,6 +22,7 @@ import { ElementCodes } from '../lib/element-codes.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { isIncrement } from '../lib/increments.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
+import { resultSubject, wrongValue } from '../lib/mismatch.ts';
 import { parseOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
 
@@ -161,6 +162,11 @@ function explain(history: History, { key, id, producers }: Duplicate): Omit<Anom
   const all = producers.length === 2 ? [] : [`Operations ${listed(named)} all returned it.`];
   return {
     message: `${keyPrefix(key)}${output(0)}, and ${output(1)} as well`,
+    mismatch: wrongValue(
+      resultSubject(history, second),
+      `an id other than ${formatValue(id)}, which op ${first} returned`,
+      id,
+    ),
     steps: [
       `Ids must be unique, and ${formatValue(id)} was returned ${counted(producers.length, 'time')}.`,
       ...all,

@@ -6,6 +6,7 @@
 import { type Anomaly, type History, NONE } from '../../../src/index.ts';
 import { describeOp, inOrder, keyPrefix, timesOf } from '../describe-op.ts';
 import { type Findings, formatValue } from '../findings.ts';
+import { forKey, resultSize, resultSubject, surplus, wrongValue } from '../mismatch.ts';
 import { counted, listed } from '../wording.ts';
 import { countsOf, enqueuesOf, type QueuePart, takesOf } from './queue-part.ts';
 
@@ -59,8 +60,13 @@ function explainUnexpected({ history }: WrongTakesInput, { part, take }: WrongTa
   const [later = NONE] = enqueuesOf(part, code);
   const failed = part.failed.get(code) ?? NONE;
   const { why, step, source } = whyUnexpected(history, { operation, later, failed });
+  const subject = resultSubject(history, operation);
   return {
     message: `${keyPrefix(part.key)}${describeOp(history, operation)} returned ${formatValue(value)}, but ${why}`,
+    mismatch:
+      history.fAt(operation) === 'dequeue'
+        ? wrongValue(subject, 'a value that had been enqueued', value)
+        : surplus(subject, [value], resultSize(history, operation)),
     steps: [`Operation ${operation} returned ${formatValue(value)}.`, step],
     ops: inOrder(source === NONE ? [operation] : [source, operation]),
     ...(part.key === undefined ? {} : { key: part.key }),
@@ -102,6 +108,11 @@ function explainDuplicated({ history, realtime }: WrongTakesInput, { part, take 
     message:
       `${keyPrefix(part.key)}${describeOp(history, operation)} returned ${formatValue(value)}, ${who}, ` +
       `but there ${sources.length === 1 ? 'was' : 'were'} only ${times}`,
+    mismatch: wrongValue(
+      `the number of times that ${formatValue(value)} was dequeued, up to ${describeOp(history, operation)}${forKey(part.key)}`,
+      { kind: 'range', max: sources.length },
+      takers.length,
+    ),
     steps: [
       `${formatValue(value)} was enqueued by ${operationsText(sources)}${realtime ? ', counting all that began in time' : ''}.`,
       `It was dequeued ${counted(takers.length, 'time')}, from ${operationsText(takers)}.`,

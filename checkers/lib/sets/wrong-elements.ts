@@ -5,6 +5,7 @@ import { type Anomaly, type History, NONE } from '../../../src/index.ts';
 import { eachClientOp } from '../client-ops.ts';
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../describe-op.ts';
 import { formatValue } from '../findings.ts';
+import { repeated, resultSize, resultSubject, surplus } from '../mismatch.ts';
 import { counted, howOften } from '../wording.ts';
 import { isAdd, type SetPart } from './set-part.ts';
 
@@ -32,6 +33,7 @@ export function unexpectedElement(history: History, observation: Observation): E
   const { why, steps } = whyUnexpected(history, { read, later, failed });
   return {
     message: `${where}a read ${completionsOf(history, [read])(read)} has element ${text}, but ${why}`,
+    mismatch: surplus(resultSubject(history, read), [value], resultSize(history, read)),
     steps: [`Operation ${read} shows ${text}.`, ...steps],
     ops: inOrder(add === NONE ? [read] : [add, read]),
     ...key,
@@ -93,6 +95,7 @@ export function duplicatedElement(
       : `, although ${adds.length === 1 ? 'clients added it only once' : 'no client had added it'}`;
   return {
     message: `${where}element ${text} appears ${howOften(times)} in a read ${completionsOf(history, [read])(read)}${added}`,
+    mismatch: repeated(resultSubject(history, read), value, times),
     steps: [
       `The list that operation ${read} returned holds ${text} in ${counted(times, 'place')}; a set holds it once.`,
       ...(adds.length > 1 ? [REPEATED_ADD] : []),

@@ -3,13 +3,15 @@
  * reader can verify each claim. Transactions are named T1, T2, … in cycle order, rotated to end with the most
  * informative dependency.
  */
-import type { Anomaly, AnomalyEdge, History, Key } from '../../../src/index.ts';
+import type { Anomaly, AnomalyEdge, History, Key, Mismatch } from '../../../src/index.ts';
+import { describeOp } from '../describe-op.ts';
+import { misordered, wrongValue } from '../mismatch.ts';
 import { clockFor, cycleMessage } from '../wording.ts';
 import { boundaryOf } from './consistency-models.ts';
 import type { Cycle, CycleStep } from './cycle-kinds.ts';
 import { EDGE, edgeName } from './edge-types.ts';
-import type { TxnTable } from './txn-table.ts';
-import { txnNoun, txnText } from './txn-text.ts';
+import { rowOf, type TxnTable } from './txn-table.ts';
+import { microValue, readSubject, txnNoun, txnText } from './txn-text.ts';
 
 /** The names of a dependency's two transactions. */
 export interface Names {
@@ -23,6 +25,8 @@ export interface Clause {
   readonly key?: Key;
   /** Rows of other transactions that prove it. */
   readonly witnesses?: readonly number[];
+  /** Set if a read shows the dependency: that read, and its mismatch if the opposite order holds. */
+  readonly read?: { readonly micro: number; mismatch(subject: string): Mismatch };
 }
 
 /** Explains a ww, wr or rw dependency. */
@@ -43,8 +47,9 @@ export function cycleAnomaly(input: CycleInput): Anomaly {
   const rows = steps.map((step) => step.from);
   const nameOf = (row: number) => `T${rows.indexOf(row) + 1}`;
   const shown = new Set(rows);
+  const namesOf = (step: CycleStep): Names => ({ from: nameOf(step.from), to: nameOf(step.to) });
   const edges = steps.map((step): AnomalyEdge & { readonly text: string } => {
-    const names = { from: nameOf(step.from), to: nameOf(step.to) };
+    const names = namesOf(step);
     const { text, key, witnesses = [] } = clauseOf(input, step, names);
     for (const witness of witnesses) shown.add(witness);
     return {
@@ -56,9 +61,12 @@ export function cycleAnomaly(input: CycleInput): Anomaly {
       text,
     };
   });
+  // Real-time and process order are facts, so the blame goes to a dependency in the data.
+  const blamed = steps.findLast((step) => step.type !== EDGE.realtime && step.type !== EDGE.process)!;
   return {
     type,
     message: cycleMessage(edges.map((edge) => edge.text)),
+    mismatch: cycleMismatch(input, blamed, namesOf(blamed)),
     steps: [
       ...rows.map((row) => `${nameOf(row)} is ${txnNoun(history, table, row)}.`),
       ...edges.map((edge, i) => (i === edges.length - 1 ? `But ${edge.why}` : edge.why)),
@@ -78,6 +86,31 @@ export function cycleAnomaly(input: CycleInput): Anomaly {
   };
 }
 
+/** The other dependencies of the cycle put the transactions of this one in the opposite order. */
+function cycleMismatch({ history, table, clause }: CycleInput, step: CycleStep, names: Names): Mismatch {
+  const { read } = clause(step, names);
+  if (read !== undefined)
+    return read.mismatch(`${readSubject(history, table, read.micro)}, given that ${names.to} precedes it`);
+  const [from, to] = [step.from, step.to].map((row) => describeOp(history, table.invoke[row]!));
+  const subject = `the order of ${names.to}, ${to}, and ${names.from}, ${from}, given the rest of the cycle`;
+  return misordered(subject, names.to, names.from);
+}
+
+/** Two transactions read the same version and then updated it. Either read may be the wrong one. */
+export function lostUpdateMismatch(
+  history: History,
+  table: TxnTable,
+  reads: readonly [number, number],
+): Mismatch {
+  const other = describeOp(history, table.invoke[rowOf(table, reads[1])]!);
+  const subject = `${readSubject(history, table, reads[0])} or in ${other}, whichever came second`;
+  return wrongValue(
+    subject,
+    'a version that includes or follows the update of the first',
+    microValue(table, reads[0]),
+  );
+}
+
 export interface TxnAnomalyInput {
   readonly history: History;
   readonly table: TxnTable;
@@ -85,6 +118,7 @@ export interface TxnAnomalyInput {
   /** Rows of the transactions that contradict each other: T1, T2, … in the sentences. */
   readonly rows: readonly number[];
   readonly message: string;
+  readonly mismatch: Mismatch;
   /** The argument after the introduction of the transactions; each entry a sentence. */
   readonly argument: readonly string[];
   /** Number of the key concerned. */
@@ -94,11 +128,12 @@ export interface TxnAnomalyInput {
 
 /** A non-cycle anomaly: impossible values in a few transactions. */
 export function txnAnomaly(input: TxnAnomalyInput): Anomaly {
-  const { history, table, type, rows, message, argument, key, detail } = input;
+  const { history, table, type, rows, message, mismatch, argument, key, detail } = input;
   const ops = rows.map((row) => table.invoke[row]!);
   return {
     type,
     message,
+    mismatch,
     steps: [...rows.map((row, i) => `T${i + 1} is ${txnNoun(history, table, row)}.`), ...argument],
     ops: [...new Set(ops)].sort((a, b) => a - b),
     ...(key === undefined ? {} : { key: table.keyAt(key).key }),

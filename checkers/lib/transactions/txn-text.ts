@@ -1,8 +1,9 @@
 /** Formats transactions for messages and steps. */
 import { type History, LENGTH_INT, LENGTH_NULL, TYPE } from '../../../src/index.ts';
 import { canonicalText } from '../canonical.ts';
+import { describeOp } from '../describe-op.ts';
 import { isRead } from './txn-shape.ts';
-import type { TxnTable } from './txn-table.ts';
+import { rowOf, type TxnTable } from './txn-table.ts';
 
 /** Longer lists are abbreviated to their ends. */
 const ELEMENTS_MAX = 12;
@@ -34,6 +35,20 @@ export function microValueText(table: TxnTable, micro: number): string {
   if (length === LENGTH_NULL) return 'null';
   if (length === LENGTH_INT) return wordText(table, table.words[at]!);
   return listText(table, table.words.subarray(at, at + length));
+}
+
+/** The value of a micro-operation, as the history has it. */
+export function microValue(table: TxnTable, micro: number): unknown {
+  const [length, at] = [table.length[micro]!, table.at[micro]!];
+  if (length === LENGTH_NULL) return null;
+  if (length === LENGTH_INT) return table.valueOf(table.words[at]!);
+  return Array.from(table.words.subarray(at, at + length), (word) => table.valueOf(word));
+}
+
+/** `the read of key 7 in process 3's txn on n2 (op 12)` */
+export function readSubject(history: History, table: TxnTable, micro: number): string {
+  const op = table.invoke[rowOf(table, micro)]!;
+  return `the read of ${keyText(table, table.key[micro]!)} in ${describeOp(history, op)}`;
 }
 
 export function listText(table: TxnTable, words: ArrayLike<number>): string {

@@ -3,7 +3,9 @@
  * visible to its reader, so each such edge is justified before it is used.
  */
 
-import type { Anomaly, AnomalyEdge, History } from '../../../src/index.ts';
+import type { Anomaly, AnomalyEdge, History, Mismatch } from '../../../src/index.ts';
+import { formatValue } from '../findings.ts';
+import { misordered } from '../mismatch.ts';
 import { cycleMessage } from '../wording.ts';
 import { CAUSAL_TYPES, causalMessage, type StaleRead } from './causal-message.ts';
 import type { CommitEdge } from './commit-order.ts';
@@ -115,10 +117,24 @@ export function cycleAnomaly(input: CycleInput): Omit<Anomaly, 'type'> {
   return builder.anomaly({
     type: input.type,
     message: isCausal ? causalMessage(builder, reads) : cycleMessage(clauses),
+    mismatch: cycleMismatch(builder, steps.at(-1)!),
     rulesOut: modelsRuledOutBy(input.type, builder.usesSessions),
     edges,
     ...(explainer.commitOrder.length === 0 ? {} : { detail: { commitOrder: explainer.commitOrder } }),
   });
+}
+
+/** Takes the step that closes the cycle. The other steps put its transactions in the opposite order. */
+function cycleMismatch(builder: ExplanationBuilder, { from, to, edge }: Step): Mismatch {
+  if (edge !== undefined) return staleMismatch(builder, edge);
+  const subject = `the order of ${builder.describe(to)}, and ${builder.describe(from)}, given the rest of the cycle`;
+  return misordered(subject, builder.name(to), builder.name(from));
+}
+
+function staleMismatch(builder: ExplanationBuilder, { before, reader, read }: CommitEdge): Mismatch {
+  const { txns, seen } = builder.recorded;
+  const visible = formatValue(txns.versions.valueOf(builder.writtenVersion(before, read)));
+  return builder.wrongRead(reader, seen.reads[read]!, `${visible} or a later value`);
 }
 
 /** A transaction read the initial state although a write of the key was visible to it. */
@@ -138,6 +154,7 @@ export function initialReadAnomaly(
     message: CAUSAL_TYPES.includes(type)
       ? causalMessage(builder, [explainer.staleReads.get(edge)!])
       : message,
+    mismatch: staleMismatch(builder, edge),
     rulesOut: modelsRuledOutBy(type, builder.usesSessions),
     key: builder.keyOfRead(edge.read),
     detail: { commitOrder: explainer.commitOrder },

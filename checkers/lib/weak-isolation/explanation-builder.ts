@@ -2,7 +2,17 @@
  * Builds the explanation of one anomaly. Transactions are named T1, T2, … in order of first mention. Every
  * sentence includes the values, so a reader can verify it against the history.
  */
-import { type Anomaly, type History, type Key, NONE, TYPE } from '../../../src/index.ts';
+import {
+  type Anomaly,
+  type History,
+  type Key,
+  type Mismatch,
+  type MismatchSide,
+  NONE,
+  TYPE,
+} from '../../../src/index.ts';
+import { describeOp } from '../describe-op.ts';
+import { resultSubject, wrongValue } from '../mismatch.ts';
 import { counted } from '../wording.ts';
 import type { Recorded } from './recorded.ts';
 
@@ -13,6 +23,7 @@ const MICROS_MAX = 12;
 export interface Conclusion {
   readonly type: string;
   readonly message: string;
+  readonly mismatch: Mismatch;
   readonly rulesOut: readonly string[];
   readonly edges?: Anomaly['edges'];
   readonly key?: Key;
@@ -57,10 +68,26 @@ export class ExplanationBuilder {
 
   /** Formats the last write by `txn` of the key that this read has. */
   writeText(txn: number, read: number): string {
+    return this.recorded.txns.versions.text(this.writtenVersion(txn, read));
+  }
+
+  writtenVersion(txn: number, read: number): number {
     const { at, micros, versions } = this.recorded.txns;
     const key = versions.keyOf(this.recorded.seen.reads[read]!);
     const own = Array.from(micros.subarray(at[txn]!, at[txn + 1]!));
-    return versions.text(~own.findLast((micro) => micro < 0 && versions.keyOf(~micro) === key)!);
+    return ~own.findLast((micro) => micro < 0 && versions.keyOf(~micro) === key)!;
+  }
+
+  /** `T1, process 3's txn on n2 (op 12)` */
+  describe(txn: number): string {
+    return `${this.name(txn)}, ${describeOp(this.#history, this.op(txn))}`;
+  }
+
+  /** The mismatch of a transaction that read this version. */
+  wrongRead(txn: number, version: number, expected: MismatchSide | string): Mismatch {
+    const { versions } = this.recorded.txns;
+    const subject = resultSubject(this.#history, this.op(txn), versions.keyName(versions.keyOf(version)));
+    return wrongValue(subject, expected, versions.valueOf(version));
   }
 
   process(txn: number): string {
@@ -92,11 +119,12 @@ export class ExplanationBuilder {
     return `${this.name(reader)} read ${text}, which ${this.name(writer)} wrote`;
   }
 
-  anomaly({ type, message, rulesOut, edges, key, detail }: Conclusion): Anomaly {
+  anomaly({ type, message, mismatch, rulesOut, edges, key, detail }: Conclusion): Anomaly {
     const transactions = [...this.#labels.keys()];
     return {
       type,
       message,
+      mismatch,
       steps: [...transactions.map((txn) => `${this.name(txn)} is ${this.#noun(txn)}.`), ...this.#steps],
       ops: transactions.map((txn) => this.op(txn)).sort((a, b) => a - b),
       ...(key === undefined ? {} : { key }),

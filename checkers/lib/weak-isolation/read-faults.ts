@@ -1,5 +1,13 @@
 /** Explains individually invalid reads. */
-import { type Anomaly, type AnomalyTable, type History, NONE, TRAITS } from '../../../src/index.ts';
+import {
+  type Anomaly,
+  type AnomalyTable,
+  type History,
+  type MismatchSide,
+  NONE,
+  TRAITS,
+} from '../../../src/index.ts';
+import { NOT_ABORTED, NOT_INTERMEDIATE, valueSide, WRITTEN } from '../mismatch.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
 import type { ReadFault, ReadFaultType } from './observations.ts';
@@ -41,6 +49,7 @@ export function readFaultAnomaly(
   return builder.anomaly({
     type,
     message,
+    mismatch: builder.wrongRead(fault.txn, version, expectedOf(recorded, fault)),
     rulesOut: modelsRuledOutBy(type, false),
     key: txns.versions.keyName(key),
     detail: {
@@ -48,6 +57,14 @@ export function readFaultAnomaly(
       ...(writer < 0 ? {} : { writer: builder.op(writer) }),
     },
   });
+}
+
+function expectedOf(recorded: Recorded, { type, txn, micro }: ReadFault): MismatchSide | string {
+  const { micros, versions } = recorded.txns;
+  const own = lastWrite(recorded, { txn, version: micros[micro]!, end: micro });
+  if (own !== NONE) return valueSide(versions.valueOf(own));
+  if (type === 'intermediate-read') return NOT_INTERMEDIATE;
+  return type === 'aborted-read' ? NOT_ABORTED : WRITTEN;
 }
 
 function messageOf(builder: ExplanationBuilder, { type, txn, micro }: ReadFault): string {
@@ -93,7 +110,7 @@ export function nonRepeatableAnomaly(
   { txn, first, second }: NonRepeatableRead,
 ): Omit<Anomaly, 'type'> {
   const builder = new ExplanationBuilder(history, recorded);
-  const { from } = recorded.seen;
+  const { from, reads } = recorded.seen;
   const message = `${builder.name(txn)} read ${builder.readText(first)} and then ${builder.readText(second)}`;
   for (const read of [first, second]) {
     const writer = from[read]!;
@@ -105,6 +122,11 @@ export function nonRepeatableAnomaly(
   return builder.anomaly({
     type,
     message,
+    mismatch: builder.wrongRead(
+      txn,
+      reads[second]!,
+      valueSide(recorded.txns.versions.valueOf(reads[first]!)),
+    ),
     rulesOut: modelsRuledOutBy(type, false),
     key: builder.keyOfRead(first),
   });
