@@ -14,7 +14,16 @@ describe('echo', () => {
 
   it('reports a changed payload', () => {
     expect(echo().check(other({ output: 'b' }), contextOf()).anomalies).toEqual([
-      { type: 'wrong-echo', message: 'process 1\'s echo (op 2) sent "a" and received "b"', ops: [2] },
+      {
+        type: 'wrong-echo',
+        message: 'process 1\'s echo (op 2) sent "a" and received "b"',
+        mismatch: {
+          subject: "the result of process 1's echo (op 2)",
+          expected: { kind: 'value', value: 'a' },
+          observed: { kind: 'value', value: 'b' },
+        },
+        ops: [2],
+      },
     ]);
   });
 

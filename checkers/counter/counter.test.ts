@@ -56,6 +56,11 @@ describe('counter', () => {
           'By the completion of operation 6, at 0.03 s, nothing could have been subtracted.',
           'So it must return at least 8, but it returned 3.',
         ],
+        mismatch: {
+          subject: "the result of process 2's read (op 6)",
+          expected: { kind: 'range', max: 8, min: 8 },
+          observed: { kind: 'value', value: 3 },
+        },
         ops: [2, 6],
         rulesOut: ['linearizable'],
         detail: { read: 3, low: 8, high: 8, adds: 1 },

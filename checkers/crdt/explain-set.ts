@@ -85,7 +85,9 @@ export function explainDisagreement(
   const at = explainer.completions(showing, other);
   return explainer.evidence({
     ops: [element.firstAdd!, element.firstRemoval!, showing, other],
-    claim: `a read ${at(showing)} has element ${value}, but a read ${at(other)} lacks it, long after its last update`,
+    claim:
+      `a read ${at(showing)} has element ${value}, but a read ${at(other)} lacks it, ` +
+      'long after its last update',
     mismatch: lacking(explainer.subject(other, showing), [element.value], sizeOf(other)),
     steps: [
       `All adds and removals of ${value} were acknowledged early enough to have reached all replicas before both reads.`,

@@ -22,6 +22,13 @@ describe('list-append, cycles', () => {
         'But T2 appended 2 to key y and T1 appended 1 right after it (operation 4 read [2 1]), so T2 came before T1.',
         'So each transaction precedes itself: a contradiction.',
       ],
+      mismatch: {
+        subject:
+          "the order of T1, process 0's txn (op 0), and T2, process 1's txn (op 1), " +
+          'given the rest of the cycle',
+        expected: { kind: 'text', text: 'T1 before T2' },
+        observed: { kind: 'text', text: 'T2 before T1' },
+      },
       ops: [0, 1, 4],
       edges: [
         {

@@ -51,8 +51,9 @@ export function findIncompatible({ history, lists, findings }: Search): void {
         `${both}.`,
         'Lists only grow, so of any two states of a key, one is a prefix of the other.',
       ];
+      const rival = `op ${table.invoke[rowOf(table, other)]}`;
       const mismatch = wrongValue(
-        `position ${position + 1} of ${readSubject(history, table, micro)}, which must agree with op ${table.invoke[rowOf(table, other)]}`,
+        `position ${position + 1} of ${readSubject(history, table, micro)}, which must agree with ${rival}`,
         valueSide(table.valueOf(wordAt(other, position))),
         table.valueOf(wordAt(micro, position)),
       );

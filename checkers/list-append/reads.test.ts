@@ -22,6 +22,11 @@ describe('list-append, invalid reads', () => {
         'T2 is operation 0 of process 0 (append x 1), which failed.',
         'T1 read [1] of key x, but 1 was appended by T2, which failed.',
       ],
+      mismatch: {
+        subject: "the read of key x in process 1's txn (op 2)",
+        expected: { kind: 'elements', absent: [1] },
+        observed: { kind: 'elements', present: [1], size: 1 },
+      },
       ops: [0, 2],
       key: 'x',
       rulesOut: ['read-committed'],

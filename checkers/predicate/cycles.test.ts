@@ -23,6 +23,11 @@ describe('predicate, cycles', () => {
         'But T2 read [] of key x and T1 inserted 1, which is not in it, so T2 came before T1.',
         'So each transaction precedes itself: a contradiction.',
       ],
+      mismatch: {
+        subject: "the read of key x in process 1's txn (op 1), given that T1 precedes it",
+        expected: { kind: 'elements', present: [1] },
+        observed: { kind: 'elements', absent: [1], size: 0 },
+      },
       ops: [0, 1],
       edges: [
         {

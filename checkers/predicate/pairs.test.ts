@@ -29,6 +29,13 @@ describe("predicate, Jepsen's test of G2", () => {
         'But T2 saw no row of key 1, and T1 inserted 5, so T2 came before T1.',
         'So each transaction precedes itself: a contradiction.',
       ],
+      mismatch: {
+        subject:
+          'the number of successful inserts for key 1, ' +
+          "among them process 0's insert (op 0) and process 1's insert (op 1)",
+        expected: { kind: 'range', max: 1 },
+        observed: { kind: 'value', value: 2 },
+      },
       ops: [0, 1],
       key: 1,
       edges: [

@@ -73,11 +73,12 @@ function pairAnomaly(history: History, pair: readonly [Attempt, Attempt], count:
   const noun = (each: Attempt) => `operation ${each.index} of process ${history.processAt(each.index)}`;
   const reasons = [why('T1', 'T2', other), why('T2', 'T1', one)] as const;
   const ops = [one.index, other.index] as const;
+  const both = ops.map((op) => describeOp(history, op)).join(' and ');
   return {
     type: 'G2',
     message: `T1 inserted ${id(one)} and T2 inserted ${id(other)}, each because there was no row of key ${key}`,
     mismatch: wrongValue(
-      `the number of successful inserts for key ${key}, among them ${describeOp(history, one.index)} and ${describeOp(history, other.index)}`,
+      `the number of successful inserts for key ${key}, among them ${both}`,
       { kind: 'range', max: 1 },
       count,
     ),

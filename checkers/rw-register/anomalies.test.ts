@@ -22,6 +22,11 @@ describe('rw-register, invalid reads', () => {
         'T2 is operation 0 of process 0 (w x 1), which failed.',
         'T1 read 1 of key x, but 1 was written by T2, which failed.',
       ],
+      mismatch: {
+        subject: "the read of key x in process 1's txn (op 2)",
+        expected: { kind: 'text', text: 'a value that no failed transaction wrote' },
+        observed: { kind: 'value', value: 1 },
+      },
       ops: [0, 2],
       key: 'x',
       rulesOut: ['read-committed'],

@@ -83,6 +83,11 @@ describe('sessions', () => {
         'Process 0 wrote x = 1 (operation 0) before it read x = null, the initial state (operation 2). But nothing ' +
           'comes before x = null, the initial state.',
       ],
+      mismatch: {
+        subject: "the result of process 0's read (op 2) for key x",
+        expected: { kind: 'text', text: '1 or a later value' },
+        observed: { kind: 'value', value: null },
+      },
       ops: [0, 2],
       key: 'x',
       edges: [],

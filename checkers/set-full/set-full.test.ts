@@ -52,6 +52,11 @@ describe('set-full', () => {
           'Operation 4 is the latest read that shows it; it began at 0.010 s.',
           'The latest read, operation 6, began at 0.030 s, and does not show it. Elements are never removed.',
         ],
+        mismatch: {
+          subject: "the result of process 30's read (op 6)",
+          expected: { kind: 'elements', present: [1] },
+          observed: { kind: 'elements', absent: [1], size: 1 },
+        },
         ops: [0, 4, 6],
         edges: [
           {

@@ -60,6 +60,11 @@ describe('set', () => {
           'Operation 4, a read, began at 0.02 s, and does not show 1.',
           'Elements are never removed, and no successful read began later.',
         ],
+        mismatch: {
+          subject: "the result of process 20's read (op 4)",
+          expected: { kind: 'elements', present: [1] },
+          observed: { kind: 'elements', absent: [1], size: 1 },
+        },
         ops: [0, 4],
         detail: { element: 1 },
       },

@@ -66,10 +66,11 @@ export function explainLosses(history: History, { part, losses }: Lost): Explain
   const named = listed(takers.slice(0, NAMED_MAX).map(String));
   const who = `operations ${named}${takers.length > NAMED_MAX ? ' and so on' : ''}`;
   const isOne = takers.length === 1;
+  const until = `up to ${describeOp(history, finalRead)}${forKey(part.key)}`;
   return {
     message: `${never}, and only ${unknown} can have taken one${isOne ? '' : ' each'}: ${least}`,
     mismatch: wrongValue(
-      `the number of enqueued values that no dequeue returned, up to ${describeOp(history, finalRead)}${forKey(part.key)}`,
+      `the number of enqueued values that no dequeue returned, ${until}`,
       { kind: 'range', max: takers.length },
       missing.length,
     ),

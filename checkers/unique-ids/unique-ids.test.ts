@@ -39,6 +39,11 @@ describe('unique-ids', () => {
         message:
           "process 1's generate (op 2) returned 7 at 0.01 s, and process 3's generate (op 6) returned 7 at 0.04 s as well",
         steps: ['Ids must be unique, and 7 was returned 2 times.'],
+        mismatch: {
+          subject: "the result of process 3's generate (op 6)",
+          expected: { kind: 'text', text: 'an id other than 7, which op 2 returned' },
+          observed: { kind: 'value', value: 7 },
+        },
         ops: [2, 6],
         detail: { id: 7, times: 2 },
       },

@@ -104,15 +104,13 @@ function explainDuplicated({ history, realtime }: WrongTakesInput, { part, take 
   const others = takers.filter((index) => index !== operation);
   const who = others.length === 0 ? 'twice in one list' : `which ${operationsText(others)} had also returned`;
   const times = `${counted(sources.length, 'enqueue')} of it`;
+  const until = `up to ${describeOp(history, operation)}${forKey(part.key)}`;
+  const subject = `the number of times that ${formatValue(value)} was dequeued, ${until}`;
   return {
     message:
       `${keyPrefix(part.key)}${describeOp(history, operation)} returned ${formatValue(value)}, ${who}, ` +
       `but there ${sources.length === 1 ? 'was' : 'were'} only ${times}`,
-    mismatch: wrongValue(
-      `the number of times that ${formatValue(value)} was dequeued, up to ${describeOp(history, operation)}${forKey(part.key)}`,
-      { kind: 'range', max: sources.length },
-      takers.length,
-    ),
+    mismatch: wrongValue(subject, { kind: 'range', max: sources.length }, takers.length),
     steps: [
       `${formatValue(value)} was enqueued by ${operationsText(sources)}${realtime ? ', counting all that began in time' : ''}.`,
       `It was dequeued ${counted(takers.length, 'time')}, from ${operationsText(takers)}.`,

@@ -127,7 +127,8 @@ export function cycleAnomaly(input: CycleInput): Omit<Anomaly, 'type'> {
 /** Takes the step that closes the cycle. The other steps put its transactions in the opposite order. */
 function cycleMismatch(builder: ExplanationBuilder, { from, to, edge }: Step): Mismatch {
   if (edge !== undefined) return staleMismatch(builder, edge);
-  const subject = `the order of ${builder.describe(to)}, and ${builder.describe(from)}, given the rest of the cycle`;
+  const both = `${builder.describe(to)}, and ${builder.describe(from)}`;
+  const subject = `the order of ${both}, given the rest of the cycle`;
   return misordered(subject, builder.name(to), builder.name(from));
 }
 
