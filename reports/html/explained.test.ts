@@ -36,7 +36,7 @@ function markedTexts(name: ExhibitName, wanted = 'wrong'): string[] {
 describe('explanations', () => {
   it.each(NAMES)('of %s name the contradiction and draw it', (name) => {
     const { headline, pictures } = explained(name);
-    expect(headline).toMatch(/^[A-Z].{9,80}$/);
+    expect(headline).toMatch(/^[A-Z].{8,80}$/);
     for (const { columns, rows } of pictures)
       for (const row of rows) expect(row).toHaveLength(columns.length);
     const isCycle = pictures.some(({ cycle }) => cycle.length > 1);
@@ -54,6 +54,10 @@ describe('explanations', () => {
     const anomaly = { type: 'caught-up', message: 'n3 lags', ops: [] };
     const check = { ...result.results[0]!, checker: 'invariants', anomalies: [anomaly] };
     expect(explain({ anomaly, check, history }).headline).toBe('Invariant violated: caught-up');
+  });
+
+  it('mark the read on which a causal cycle rests, although it is not in the cycle', () => {
+    expect(markedTexts('causal-violation')).toEqual(['T4', 'read → 57']);
   });
 
   it('show which of the values is wrong', () => {

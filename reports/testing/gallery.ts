@@ -4,19 +4,29 @@
  */
 import backup from '../../checkers/backup/index.ts';
 import bank from '../../checkers/bank/index.ts';
+import causal from '../../checkers/causal/index.ts';
 import counter from '../../checkers/counter/index.ts';
 import crdt from '../../checkers/crdt/index.ts';
 import exactlyOnce from '../../checkers/exactly-once/index.ts';
 import linearizable from '../../checkers/linearizable/index.ts';
 import listAppend from '../../checkers/list-append/index.ts';
+import listOrder from '../../checkers/list-order/index.ts';
 import log from '../../checkers/log/index.ts';
+import longFork from '../../checkers/long-fork/index.ts';
+import monotonic from '../../checkers/monotonic/index.ts';
 import mutualExclusion from '../../checkers/mutual-exclusion/index.ts';
+import predicate from '../../checkers/predicate/index.ts';
+import queue from '../../checkers/queue/index.ts';
 import rateBound from '../../checkers/rate-bound/index.ts';
 import rwRegister from '../../checkers/rw-register/index.ts';
+import sessions from '../../checkers/sessions/index.ts';
+import set from '../../checkers/set/index.ts';
 import setFull from '../../checkers/set-full/index.ts';
 import siblings from '../../checkers/siblings/index.ts';
+import staleness from '../../checkers/staleness/index.ts';
 import { contextOf, historyOf, lines, type OpSpec } from '../../checkers/testing/history.ts';
 import totalQueue from '../../checkers/total-queue/index.ts';
+import uniqueIds from '../../checkers/unique-ids/index.ts';
 import watch from '../../checkers/watch/index.ts';
 import type { CheckerOptions, CheckerPlugin, ReportInput } from '../../src/index.ts';
 import { sampleRun } from './sample-run.ts';
@@ -53,6 +63,36 @@ function listRead(list: readonly number[], fromMs: number): OpSpec {
     toMs: fromMs + 5,
   };
 }
+
+/** Sequential transactions of different processes, each given with its results. */
+function txns(all: readonly (readonly (readonly [f: string, key: number, value: unknown])[])[]): OpSpec[] {
+  const requestOf = (micros: (typeof all)[number]) =>
+    micros.map(([f, key, value]) => [f, key, f.startsWith('r') ? null : value]);
+  return inTurn(all.map((micros) => ['txn', requestOf(micros), micros])).map((op, process) => ({
+    ...op,
+    process,
+  }));
+}
+
+/** Process 2 reads key 2, which depends on the second write of key 1, and then the first write of key 1. */
+const CAUSAL_CHAIN: readonly OpSpec[] = [
+  ...lines(
+    [
+      [0, 'write 57', 0, 5],
+      [1, 'read 57', 10, 15],
+      [1, 'write 59', 20, 25],
+      [2, 'read 57', 50, 55],
+    ],
+    1,
+  ),
+  ...lines(
+    [
+      [1, 'write 65', 30, 35],
+      [2, 'read 65', 40, 45],
+    ],
+    2,
+  ),
+];
 
 const BALANCES = { 0: 10, 1: 10, 2: 10, 3: 10, 4: 10, 5: 10, 6: 10, 7: 10 };
 
@@ -345,6 +385,90 @@ export const GALLERY = {
       ['add', 2],
       ['add', 3],
       ['read', null, 2],
+    ]),
+  },
+  'causal-violation': { checker: causal, ops: CAUSAL_CHAIN },
+  'session-violation': { checker: sessions, ops: CAUSAL_CHAIN },
+  'too-stale': {
+    checker: staleness,
+    options: { boundMs: 100 },
+    ops: lines(
+      [
+        [0, 'write 1', 0, 5],
+        [1, 'write 2', 10, 15],
+        [2, 'read 1', 315, 320],
+      ],
+      7,
+    ),
+  },
+  'final-read-lacks': {
+    checker: set,
+    ops: inTurn([
+      ['add', 1],
+      ['add', 2],
+      ['read', null, [1]],
+    ]),
+  },
+  'queue-overtaken': {
+    checker: queue,
+    options: { order: 'fifo' },
+    ops: inTurn([
+      ['enqueue', 1],
+      ['enqueue', 2],
+      ['dequeue', null, 2],
+      ['dequeue', null, 1],
+    ]),
+  },
+  'id-twice': {
+    checker: uniqueIds,
+    ops: inTurn([
+      ['generate', null, 5],
+      ['generate', null, 5],
+    ]),
+  },
+  'counter-goes-back': {
+    checker: monotonic,
+    ops: lines(
+      [
+        [0, 'read 4', 0, 5],
+        [0, 'read 3', 10, 15],
+      ],
+      7,
+    ),
+  },
+  'list-reordered': {
+    checker: listOrder,
+    ops: inTurn([
+      ['read', null, [1, 2]],
+      ['read', null, [2, 1]],
+    ]),
+  },
+  'long-fork': {
+    checker: longFork,
+    ops: txns([
+      [['w', 0, 1]],
+      [['w', 1, 1]],
+      [
+        ['r', 0, 1],
+        ['r', 1, null],
+      ],
+      [
+        ['r', 0, null],
+        ['r', 1, 1],
+      ],
+    ]),
+  },
+  'phantom-skew': {
+    checker: predicate,
+    ops: txns([
+      [
+        ['rp', 1, []],
+        ['i', 1, 10],
+      ],
+      [
+        ['rp', 1, []],
+        ['i', 1, 20],
+      ],
     ]),
   },
 } satisfies Readonly<Record<string, Exhibit>>;

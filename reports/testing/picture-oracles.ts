@@ -31,6 +31,7 @@ const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void
   [/cannot complete it either$/, deadEnds],
   [/^Where the two lists diverge/, lists],
   [/^Dependency cycle/, cycle],
+  [/^The other operations that the cycle rests on/, premises],
   [/^The values of/, siblings],
   [/^What was written to/, records],
   [/^The accounts as read/, accounts],
@@ -259,6 +260,19 @@ function cycle({ picture, anomaly, ops }: Shown): void {
       expect(anomaly.steps!.find((step) => step.startsWith(`${name} is `))).toMatch(
         new RegExp(`operation ${from.index}\\b`),
       );
+  }
+}
+
+function premises({ rows, anomaly, ops, ruleOut }: Shown): void {
+  const forced = anomaly.edges!.filter(({ type }) => type === 'co');
+  for (const [i, [name, , where]] of rows.entries()) {
+    const op = ops.referredTo(where!)[0]!;
+    expect(anomaly.ops).toContain(op.index);
+    expect(where).toMatch(`process ${op.process}, ${op.key === undefined ? '' : `key ${op.key}, `}`);
+    if (name !== `op ${op.index}`)
+      expect(anomaly.steps).toContainEqual(expect.stringMatching(`^${name} is operation ${op.index}\\b`));
+    // All other dependencies are facts, so the only read that forces an order is wrong.
+    if (forced.length === 1 && forced[0]!.why.startsWith(`${name} read `)) ruleOut(i, 0, 1);
   }
 }
 

@@ -125,6 +125,8 @@ const RULES: Readonly<Record<string, Rule>> = {
   linearizable: ({ op }, { named }) => named.includes(op) && named.every(({ end }) => end <= op.end),
   // The claim of the headline is about this read and this value.
   siblings: ({ op, element }, { anomaly }) => isEqual(anomaly.detail, { read: op.index, value: element }),
+  // The claim of the headline is about the read that the message names.
+  staleness: ({ op }, { says }) => op.f === 'read' && op.index === says(/\(op (\d+)\) returned/)[0],
   resources: ({ op }, { anomaly, ops }) => isWrongResult(op, anomaly, ops),
   bank: ({ op, note }, { named, says }) =>
     named.length === 1 &&

@@ -5,6 +5,7 @@ import type { Witness } from '../html/views/witness.ts';
 import { claimOf } from './claims/all.ts';
 import { type Facts, subjectOf } from './claims/claim.ts';
 import { expectTrueMessage } from './message-oracle.ts';
+import { expectTrueMismatch } from './mismatch-oracle.ts';
 import { expectTruePicture } from './picture-oracles.ts';
 import { isTime } from './plain-ops.ts';
 import { expectGrammatical, expectTrueSentence } from './sentence-oracle.ts';
@@ -16,6 +17,7 @@ export function expectTrueWitness(witness: Witness, facts: Facts): string[] {
   if (!claimOf(checker, witness.headline)(subjectOf(facts)))
     throw new Error(`"${witness.headline}: ${anomaly.message}" is false`);
   expectTrueMessage(subjectOf(facts));
+  expectTrueMismatch(witness, facts);
   expectTrueRows(witness, facts);
   expectTrueFaults(witness, facts);
   expectTrueSwimlanes(witness, subjectOf(facts));

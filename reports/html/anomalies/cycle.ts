@@ -1,12 +1,13 @@
 /** Dependency cycles between transactions: what each did, and why it precedes the next. */
-import type { Anomaly, AnomalyEdge } from '../../../src/index.ts';
+import type { Anomaly, AnomalyEdge, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { clip, opText, plural } from '../format.ts';
+import { clip, opText, plainText, plural } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
 import { opReference } from '../operations.ts';
-import { type CycleStep, cycle } from '../picture.ts';
+import { type CycleStep, cell, cycle, type Picture, table } from '../picture.ts';
 
 const TEXT_CHARS_MAX = 240;
+const PREMISES_MAX = 20;
 
 /** The meaning of each kind of dependency edge. */
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -31,6 +32,10 @@ const SHAPES: Readonly<Record<string, string>> = {
 };
 const ORDERS: Readonly<Record<string, string>> = { '-process': 'process', '-realtime': 'real-time' };
 
+interface Step extends CycleStep {
+  readonly op: number;
+}
+
 const view: AnomalyView = {
   checkers: [],
   fits: ({ edges = [], rulesOut = [] }) => edges.length > 1 || rulesOut.length > 0,
@@ -39,29 +44,68 @@ const view: AnomalyView = {
     const { edges = [] } = anomaly;
     if (!isCycle(edges)) return { headline, pictures: [] };
     const transactions = transactionsOf(anomaly);
-    const steps = edges.map((edge) => {
+    const steps = edges.map((edge): Step => {
       // The explanation of an edge uses the checker's labels, which need not follow the cycle.
       const { name = `op ${edge.from}`, value } = transactions.find(({ op }) => op === edge.from) ?? {};
       return {
+        op: edge.from,
         name,
         text:
           typeof value === 'string'
             ? clip(value, TEXT_CHARS_MAX)
             : opText(history, edge.from, TEXT_CHARS_MAX),
-        note: opReference(history, edge.from),
+        note: whereText(history, edge.from),
         edge: edge.type,
         meaning: MEANINGS[edge.type] ?? 'came before',
         why: clip(edge.why, TEXT_CHARS_MAX),
       };
     });
-    return { headline, pictures: [cycle('Dependency cycle', joined(steps))] };
+    const drawn = joined(steps);
+    return { headline, pictures: [cycle('Dependency cycle', drawn), ...premises(anomaly, history, drawn)] };
   },
 };
 export default view;
 
+/** `process 5, key 1, write (op 12, n2) at 1.234 s`. A workload's notation replaces the key. */
+function whereText(history: History, op: number): string {
+  const key = history.wordingAt(op) === undefined ? history.keyAt(op) : undefined;
+  const of = key === undefined ? '' : `key ${plainText(key)}, `;
+  return `process ${history.processAt(op)}, ${of}${opReference(history, op)}`;
+}
+
+/** The operations of the witness that have no box in the cycle, such as a read that orders two writes. */
+function premises(anomaly: Anomaly, history: History, drawn: readonly Step[]): Picture[] {
+  const { commitOrder = [] } = (anomaly.detail ?? {}) as { commitOrder?: readonly { reader: number }[] };
+  const readers = commitOrder.map(({ reader }) => reader);
+  const others = anomaly.ops.filter((op) => drawn.every((step) => step.op !== op));
+  if (others.length === 0) return [];
+  const ranked = new Set([...others.filter((op) => readers.includes(op)), ...others.toReversed()]);
+  const shown = [...ranked].slice(0, PREMISES_MAX).sort((a, b) => a - b);
+  // If the cycle rests on several such reads, any one of them may be the wrong one.
+  const blame = readers.length === 1 ? 'wrong' : 'disputed';
+  const rows = shown.map((op) => {
+    const name = transactionsOf(anomaly).find((each) => each.op === op)?.name ?? `op ${op}`;
+    const tone = readers.includes(op) ? blame : 'plain';
+    return [
+      cell(name, tone),
+      cell(opText(history, op, TEXT_CHARS_MAX), tone),
+      cell(whereText(history, op), 'faint'),
+    ];
+  });
+  const omittedCount = others.length - shown.length;
+  return [
+    table({
+      title: 'The other operations that the cycle rests on',
+      columns: ['name', 'operation', 'where and when'],
+      rows,
+      ...(omittedCount > 0 && { note: `The table omits ${plural(omittedCount, 'earlier operation')}.` }),
+    }),
+  ];
+}
+
 /** Consecutive operations of one client collapse into one step. */
-function joined(steps: readonly CycleStep[]): CycleStep[] {
-  const kept: CycleStep[] = [];
+function joined(steps: readonly Step[]): Step[] {
+  const kept: Step[] = [];
   let left = 0;
   for (const [i, step] of steps.entries()) {
     const before = kept.at(-1);

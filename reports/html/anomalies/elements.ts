@@ -13,7 +13,7 @@ import {
   responseOf,
 } from '../operations.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
-import { type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
+import { type Mark, mostRelevant, namedMark, type Scene, witnessScene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   lost: 'Lost write: an element is missing',
@@ -40,7 +40,7 @@ const view: AnomalyView = {
     const own = subjectsOf(anomaly, history);
     return {
       headline: HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type),
-      scene: own.length === 1 ? sceneOf(anomaly, history, own[0]!.element) : undefined,
+      scene: own.length === 1 ? sceneOf(anomaly, history, own[0]!.element) : orderScene(anomaly, history),
       pictures: own.length === 0 ? [] : [elementTable(evidence)],
       summaries: listSummaries(history, anomaly.ops, own.length === 1 ? own[0] : undefined),
     };
@@ -76,6 +76,15 @@ function sceneOf(anomaly: Anomaly, history: History, element: unknown): Scene | 
     return { op, ...(isListing(history, op) && { text }), tone: op === wrong ? 'wrong' : 'plain' };
   });
   return { title: `Element ${valueText(element)}`, marks, omittedCount };
+}
+
+/** The dequeues that took two values in the wrong order. */
+function orderScene({ type, ops }: Anomaly, history: History): Scene | undefined {
+  if (type !== 'overtaken') return undefined;
+  const marks = ops.map((op) =>
+    namedMark(history, op, ADDS.includes(history.fAt(op)) ? 'plain' : 'disputed'),
+  );
+  return witnessScene(ops, marks);
 }
 
 function returned(history: History, op: number, element: unknown): boolean {

@@ -31,6 +31,8 @@ interface Detail {
 }
 
 const ORDER_MAX = 6;
+/** A message names at most this many operations besides the impossible one and its source. */
+const NAMED_MAX = 3;
 /** A list of this length can still be compared by eye. */
 const ELEMENTS_MAX = 6;
 
@@ -76,14 +78,15 @@ function headlineOf({ shape, fate, model, last, unable }: Detail, history: Histo
 /** The end of the longest valid linearization, and the operation that cannot follow it. */
 function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
   const { linearized, last, state, source, note } = detail;
-  // The impossible operation and the source of its value need room too.
-  const order = linearized.slice(2 - MARKS_MAX);
-  const ranked = [
+  // The operations that the message may name need room too, so the order gives way to them.
+  const named = [
     last,
-    ...order.map(({ op }) => op),
     ...(source ? [source.op] : []),
-    ...anomaly.ops.toReversed(),
+    ...anomaly.ops.filter((op) => op !== last).slice(-NAMED_MAX),
   ];
+  let order = linearized.slice(2 - MARKS_MAX);
+  while (new Set([...named, ...order.map(({ op }) => op)]).size > MARKS_MAX) order = order.slice(1);
+  const ranked = [...named, ...order.map(({ op }) => op), ...anomaly.ops.toReversed()];
   const { ops, omittedCount } = mostRelevant(ranked);
   const marks = ops.map((op): Mark => {
     if (op === last)

@@ -5,7 +5,7 @@ import { valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
 import { opReference, responseOf } from '../operations.ts';
 import { cell, type Tone, table } from '../picture.ts';
-import { type Mark, mostRelevant, type Scene, witnessScene } from '../swimlanes/scene.ts';
+import { type Mark, mostRelevant, namedMark, type Scene, witnessScene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'wrong-total': 'Wrong total balance',
@@ -20,6 +20,9 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'stale-read': 'Stale read',
   'duplicate-id': 'Duplicate id',
 };
+
+/** These types show that two results contradict each other, but not which of them is wrong. */
+const DISAGREEMENTS = ['nonmonotonic-read', 'stale-read', 'duplicate-id'];
 
 const EFFECTS = {
   lost: 'missing from the read',
@@ -45,6 +48,10 @@ const view: AnomalyView = {
     const { read, low, high, expected } = (anomaly.detail ?? {}) as Detail;
     if (expected !== undefined) return { headline, ...balances(anomaly, history, expected) };
     const { ops, misapplied } = anomaly;
+    if (DISAGREEMENTS.includes(anomaly.type)) {
+      const sides = ops.map((op) => namedMark(history, op, 'disputed'));
+      return { headline, pictures: [], scene: witnessScene(ops, sides) };
+    }
     const reads = ops.filter((op) => history.fAt(op) === 'read');
     const hasBounds = read !== undefined && low !== undefined && high !== undefined;
     const marks = reads.map((op): Mark => {

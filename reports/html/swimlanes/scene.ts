@@ -2,6 +2,7 @@
  * What an anomaly view wants drawn as swimlanes: operations over time, with a lane per node. The view chooses
  * the operations and their captions; `chart.ts` adds the faults and the time axis.
  */
+import type { History } from '../../../src/index.ts';
 import type { Tone } from '../picture.ts';
 
 export interface Mark {
@@ -51,4 +52,9 @@ export function witnessScene(witness: readonly number[], special: readonly Mark[
   const { ops, omittedCount } = mostRelevant([...special.map(({ op }) => op), ...latestFirst]);
   const marks = ops.map((op) => special.find((mark) => mark.op === op) ?? { op });
   return { title: 'What the clients saw', marks, omittedCount };
+}
+
+/** A mark that names its operation as a message does. */
+export function namedMark(history: History, op: number, tone: Tone): Mark {
+  return { op, tone, note: `process ${history.processAt(op)}, op ${op}` };
 }
