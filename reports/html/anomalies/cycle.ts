@@ -79,8 +79,9 @@ function premises(anomaly: Anomaly, history: History, drawn: readonly Step[]): P
   const readers = commitOrder.map(({ reader }) => reader);
   const others = anomaly.ops.filter((op) => drawn.every((step) => step.op !== op));
   if (others.length === 0) return [];
-  const ranked = new Set([...others.filter((op) => readers.includes(op)), ...others.toReversed()]);
-  const shown = [...ranked].slice(0, PREMISES_MAX).sort((a, b) => a - b);
+  // The reads that force an order come first, next to the cycle's sentence about them.
+  const forcing = others.filter((op) => readers.includes(op));
+  const shown = [...forcing, ...others.filter((op) => !readers.includes(op)).slice(-PREMISES_MAX)];
   // If the cycle rests on several such reads, any one of them may be the wrong one.
   const blame = readers.length === 1 ? 'wrong' : 'disputed';
   const rows = shown.map((op) => {
