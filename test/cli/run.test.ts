@@ -65,7 +65,8 @@ describe.concurrent('a faulty system', () => {
     const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
     const { exitCode, stdout } = await user.run('test ./forgetful.ts -t 2 -s 1');
     expect(stdout).toMatch(/^INVALID {2}\.\/forgetful\.ts register on sim, seed 1\n/);
-    expect(stdout).toMatch(/✗ linearizable: .*\n +nonlinearizable: key .*\n +1\. process \d/);
+    expect(stdout).toMatch(/✗ linearizable: .*\n +nonlinearizable: key .*\n +the result of process \d/);
+    expect(stdout).toMatch(/\n +expected {2}\d.*\n +observed {2}null\n +1\. process \d/);
     expect(stdout).toMatch(/\nreplayed +same trace hash [0-9a-f]{16}\n/);
     expect(exitCode).toBe(1);
     const run = /\nreport +(runs\/\S+)\/report\.html$/.exec(stdout)?.[1];

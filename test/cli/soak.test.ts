@@ -18,7 +18,7 @@ describe.concurrent('soak', () => {
       'soak ./forgetful.ts --seeds 50 -t 1 --nemesis none --jobs 2',
     );
     expect(stdout).toMatch(/^INVALID {2}\.\/forgetful\.ts register on sim, seed 0\n/);
-    expect(stdout).toMatch(/nonlinearizable: key .*\n +1\. /);
+    expect(stdout).toMatch(/nonlinearizable: key .*\n.*\n +expected .*\n +observed .*\n +1\. /);
     expect(stdout).toMatch(/\nreplayed +same trace hash/);
     expect(stdout).toMatch(/\nINVALID {2}soak of \.\/forgetful\.ts register: 1 seed of 50, 1 invalid\n/);
     expect(exitCode).toBe(1);
