@@ -9,6 +9,8 @@
 import type { Anomaly, History, Key } from '../../src/index.ts';
 import { canonicalText } from '../lib/canonical.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
+import { describeOp } from '../lib/describe-op.ts';
+import { wrongValue } from '../lib/mismatch.ts';
 import { boundaryOf } from '../lib/transactions/consistency-models.ts';
 import type { Findings } from '../lib/transactions/findings.ts';
 import { PAIR_INSERT, type PairInsert, pairOf } from './shape.ts';
@@ -71,9 +73,15 @@ function pairAnomaly(history: History, pair: readonly [Attempt, Attempt], count:
   const noun = (each: Attempt) => `operation ${each.index} of process ${history.processAt(each.index)}`;
   const reasons = [why('T1', 'T2', other), why('T2', 'T1', one)] as const;
   const ops = [one.index, other.index] as const;
+  const both = ops.map((op) => describeOp(history, op)).join(' and ');
   return {
     type: 'G2',
     message: `T1 inserted ${id(one)} and T2 inserted ${id(other)}, each because there was no row of key ${key}`,
+    mismatch: wrongValue(
+      `the number of successful inserts for key ${key}, among them ${both}`,
+      { kind: 'range', max: 1 },
+      count,
+    ),
     steps: [
       `T1 is ${noun(one)} (insert ${id(one)}).`,
       `T2 is ${noun(other)} (insert ${id(other)}).`,
