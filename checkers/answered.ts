@@ -20,8 +20,8 @@ import {
   TRAITS,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
-import { outOfRange } from './lib/expectations.ts';
 import { Findings, nothingExamined, validResult } from './lib/findings.ts';
+import { outOfRange } from './lib/mismatch.ts';
 import { FLAG, optional, parseOptions } from './lib/options.ts';
 
 const NAME = 'answered';

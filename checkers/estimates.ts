@@ -20,9 +20,9 @@ import {
   TYPE,
 } from '../src/index.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { outOfRange } from './lib/expectations.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
+import { outOfRange } from './lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 

@@ -30,7 +30,6 @@ import {
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { inWords, outOfRange } from './lib/expectations.ts';
 import { meetsOnset, overlapsFault, type Span, spanOf } from './lib/fault-overlap.ts';
 import {
   formatValue,
@@ -39,6 +38,7 @@ import {
   unknownResult,
   withSkippedResponses,
 } from './lib/findings.ts';
+import { inWords, outOfRange } from './lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { PerSecond } from './lib/per-second.ts';
 import { countStalled } from './lib/stalled-queries.ts';

@@ -31,9 +31,9 @@ import {
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { isAnswered, type Replacement, replacementsIn } from './lib/dropped-requests.ts';
-import { outOfRange, unequal } from './lib/expectations.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
+import { outOfRange, unequal } from './lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 

@@ -16,9 +16,9 @@ import {
   TRAITS,
 } from '../src/index.ts';
 import { clientFs } from './lib/client-ops.ts';
-import { missingFrom, outOfRange } from './lib/expectations.ts';
 import { Findings, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
+import { lacking, outOfRange } from './lib/mismatch.ts';
 import { parseOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 import { observationOf } from './rollout/index.ts';
@@ -145,7 +145,7 @@ function* violationsOf(
         'wrong-count',
         `found ${returned.has(id) ? `${found} in` : 'no'} row ${id}, ` +
           `after ${counted(least, 'increment')} had succeeded and ${most} had been attempted`,
-        returned.has(id) ? mismatch() : missingFrom('the rows of the table', id),
+        returned.has(id) ? mismatch() : lacking('the rows of the table', [id]),
       ];
   }
 }

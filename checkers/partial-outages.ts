@@ -27,8 +27,8 @@ import {
   withoutAbandoned,
   withSlowStart,
 } from '../src/index.ts';
-import { inWords } from './lib/expectations.ts';
 import { nothingExamined, unknownResult, validResult } from './lib/findings.ts';
+import { inWords } from './lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { witnessOf } from './lib/outage-wording.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';

@@ -15,8 +15,8 @@ import {
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { outOfRange } from './lib/expectations.ts';
 import { Findings, unknownResult, validResult } from './lib/findings.ts';
+import { outOfRange } from './lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from './lib/options.ts';
 import type { QuantilesMs } from './lib/quantiles.ts';
 import { setFull } from './set-full/index.ts';

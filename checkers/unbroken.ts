@@ -18,9 +18,9 @@ import {
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { inWords } from './lib/expectations.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, validResult } from './lib/findings.ts';
+import { inWords } from './lib/mismatch.ts';
 import { NAMES, optional, POSITIVE, parseOptions } from './lib/options.ts';
 import { counted, listed } from './lib/wording.ts';
 

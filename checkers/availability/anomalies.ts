@@ -8,7 +8,7 @@ import {
   outageEndNs,
   seconds,
 } from '../../src/index.ts';
-import { inWords } from '../lib/expectations.ts';
+import { inWords } from '../lib/mismatch.ts';
 import { witnessOf } from '../lib/outage-wording.ts';
 import { counted, msOf } from '../lib/wording.ts';
 

@@ -6,7 +6,7 @@
 
 import { type History, type Key, type Mismatch, NONE, type ProcessId } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { inWords } from '../lib/expectations.ts';
+import { inWords } from '../lib/mismatch.ts';
 import { changeText } from '../lib/revisions/explain.ts';
 import type { KnownChanges } from '../lib/revisions/known-changes.ts';
 import type { Change, Operations, State } from '../lib/revisions/operations.ts';

@@ -2,8 +2,8 @@
 
 import { type Anomaly, type History, type Mismatch, NONE } from '../../src/index.ts';
 import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
-import { outOfRange, unequal, unexpectedIn } from '../lib/expectations.ts';
 import { formatValue } from '../lib/findings.ts';
+import { outOfRange, surplus, unequal } from '../lib/mismatch.ts';
 import { abridged, howOften } from '../lib/wording.ts';
 import { type Entry, eachEntry } from './entries.ts';
 import { attemptsOf, type EffectId, type Ledger } from './ledgers.ts';
@@ -104,7 +104,7 @@ export class Explainer {
         `Operation ${read} read the effects, and ${request} is among them.`,
       ],
       { id },
-      unexpectedIn(`the requests whose effects operation ${read} read`, id),
+      surplus(`the requests whose effects operation ${read} read`, [id]),
     );
   }
 
@@ -123,7 +123,7 @@ export class Explainer {
           : `No operation submitted ${request}.`,
       ],
       { id },
-      unexpectedIn(`the requests whose effects operation ${read} read`, id),
+      surplus(`the requests whose effects operation ${read} read`, [id]),
     );
   }
 

@@ -23,9 +23,9 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { outOfRange } from '../lib/expectations.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
+import { outOfRange } from '../lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { isMalformed, type Sample, type Share, samplesOf } from './samples.ts';

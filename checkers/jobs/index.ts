@@ -23,10 +23,10 @@ import {
   withExamined,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { inWords } from '../lib/expectations.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
+import { inWords } from '../lib/mismatch.ts';
 import { optional, POSITIVE, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { checkLeases } from './leases.ts';

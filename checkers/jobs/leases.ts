@@ -4,8 +4,8 @@
  * charged to a tenant. Lease starts and ends share one sequence, so no clocks are involved.
  */
 import type { Mismatch } from '../../src/index.ts';
-import { inWords, missingFrom, outOfRange, unequal } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
+import { inWords, lacking, outOfRange, unequal } from '../lib/mismatch.ts';
 import type { LeaseRow, Ledger } from './ledger.ts';
 import type { Quota, Requests } from './requests.ts';
 
@@ -81,7 +81,7 @@ function order(leases: readonly LeaseRow[], { submissions }: Requests, add: Add)
     const since = doneAt.get(early);
     const other =
       since === undefined ? `Job ${early} never succeeded.` : `Job ${early} succeeded at ${since}.`;
-    const mismatch = missingFrom(`the jobs that had succeeded when job ${lease.job} started`, early);
+    const mismatch = lacking(`the jobs that had succeeded when job ${lease.job} started`, [early]);
     add('dependency-ignored', lease, message, mismatch, [describeLease(lease), other]);
   }
 }

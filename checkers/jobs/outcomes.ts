@@ -2,8 +2,8 @@
 
 import { type History, type Mismatch, NONE } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
-import { missingFrom, outOfRange, unequal, unexpectedIn } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
+import { lacking, outOfRange, surplus, unequal } from '../lib/mismatch.ts';
 import { counted } from '../lib/wording.ts';
 import { ENDS, type JobRow, type LeaseRow, type Ledger } from './ledger.ts';
 import type { Attempts, Requests, Submission } from './requests.ts';
@@ -60,7 +60,7 @@ export class OutcomeChecker {
         'unasked-job',
         subject,
         `job ${id} exists, although no submission of it succeeded`,
-        unexpectedIn('the jobs in the ledger', id),
+        surplus('the jobs in the ledger', [id]),
       );
     if (effects.length > 1)
       this.#add(
@@ -78,7 +78,7 @@ export class OutcomeChecker {
         'lost-job',
         subject,
         `job ${id} was acknowledged, but ${row === undefined ? 'the ledger does not list it' : 'is done without any effect'}`,
-        row === undefined ? missingFrom('the jobs in the ledger', id) : unequal(effectsSubject(id), 1, 0),
+        row === undefined ? lacking('the jobs in the ledger', [id]) : unequal(effectsSubject(id), 1, 0),
       );
     else if (!ENDS.includes(state)) this.#checkOpen(subject, state);
     else if (!this.#mayEndAs(state, submission))

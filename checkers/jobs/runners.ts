@@ -5,8 +5,8 @@
  */
 
 import { type Anomaly, type FaultRecord, type LogLine, parseLogEvent } from '../../src/index.ts';
-import { outOfRange } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
+import { outOfRange } from '../lib/mismatch.ts';
 import { msOf } from '../lib/wording.ts';
 import { areNumbers, areTexts } from './ledger.ts';
 import { WriteTimes } from './write-times.ts';

@@ -33,10 +33,11 @@ export function textSide(text: string): MismatchSide {
   return { kind: 'text', text };
 }
 
-export function valueSide(value: unknown): MismatchSide {
+export function valueSide(value: unknown, unit?: string): MismatchSide {
   // JSON has no bigint, and a number would round the difference away.
   if (typeof value === 'bigint') return textSide(String(value));
-  if (JSON.stringify(value ?? null).length <= VALUE_CHARS_MAX) return { kind: 'value', value: value ?? null };
+  if (JSON.stringify(value ?? null).length <= VALUE_CHARS_MAX)
+    return { kind: 'value', value: value ?? null, ...(unit && { unit }) };
   return textSide(Array.isArray(value) ? `a list of ${value.length} elements` : formatValue(value));
 }
 
@@ -89,13 +90,28 @@ export function misordered(subject: string, first: string, second: string): Mism
 }
 
 /** Two results that must be equal. Two lists are reduced to elements that only one of them has. */
-export function unequal(subject: string, expected: unknown, observed: unknown): Mismatch {
+export function unequal(subject: string, expected: unknown, observed: unknown, unit?: string): Mismatch {
   if (Array.isArray(expected) && Array.isArray(observed)) {
     const [missing, extra] = [without(expected, observed), without(observed, expected)];
     if (missing.length > 0) return lacking(subject, missing, observed.length);
     if (extra.length > 0) return surplus(subject, extra, observed.length);
   }
-  return wrongValue(subject, valueSide(expected), observed);
+  return { subject, expected: valueSide(expected, unit), observed: valueSide(observed, unit) };
+}
+
+export function outOfRange(
+  subject: string,
+  range: { readonly min?: number; readonly max?: number },
+  observed: unknown,
+  unit?: string,
+): Mismatch {
+  const expected = { kind: 'range', ...range, ...(unit && { unit }) } as const;
+  return { subject, expected, observed: valueSide(observed, unit) };
+}
+
+/** For behaviour that has no value, such as a missing response. */
+export function inWords(subject: string, expected: string, observed: string): Mismatch {
+  return { subject, expected: textSide(expected), observed: textSide(observed) };
 }
 
 /** The number of elements that an operation returned; undefined unless it returned a list. */

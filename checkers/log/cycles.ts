@@ -7,7 +7,7 @@
  */
 
 import type { AnomalyEdge } from '../../src/index.ts';
-import { inWords } from '../lib/expectations.ts';
+import { inWords } from '../lib/mismatch.ts';
 import { boundaryOf } from '../lib/transactions/consistency-models.ts';
 import type { Cycle, CycleStep } from '../lib/transactions/cycle-kinds.ts';
 import { findCycles } from '../lib/transactions/cycles.ts';

@@ -1,7 +1,7 @@
 /** Explains two messages sent or polled out of order, by one operation or by two operations of a process. */
 
 import { type Mismatch, NONE } from '../../src/index.ts';
-import { inWords, missingFrom, unexpectedIn } from '../lib/expectations.ts';
+import { inWords, lacking, surplus } from '../lib/mismatch.ts';
 import type { MessageRows } from './log-table.ts';
 import type { Subject } from './subject.ts';
 
@@ -86,8 +86,8 @@ function pairMismatch(
     );
   const skipped = table.messages.valueOf(between.message);
   return isPoll
-    ? missingFrom(`the messages that the consumer polled between ${first} and ${second}`, skipped)
-    : unexpectedIn(`the log between ${first} and ${second}`, skipped);
+    ? lacking(`the messages that the consumer polled between ${first} and ${second}`, [skipped])
+    : surplus(`the log between ${first} and ${second}`, [skipped]);
 }
 
 /** Other operations needed to prove the position of a row's message. */

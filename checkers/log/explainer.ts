@@ -2,8 +2,8 @@
 
 import type { Anomaly, History, Mismatch } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
-import { missingFrom, unexpectedIn } from '../lib/expectations.ts';
 import { formatValue } from '../lib/findings.ts';
+import { lacking, surplus } from '../lib/mismatch.ts';
 import type { LogTable, MessageRows } from './log-table.ts';
 
 export type Evidence = Omit<Anomaly, 'type'>;
@@ -55,14 +55,14 @@ export class Explainer {
   forbidden(reader: number, message: number): Mismatch {
     const { messages } = this.#table;
     const subject = `the messages of key ${messages.keyNameOf(message)} that ${this.op(reader)} polled`;
-    return unexpectedIn(subject, messages.valueOf(message));
+    return surplus(subject, [messages.valueOf(message)]);
   }
 
   /** The mismatch of a committed message that no poll returned. */
   undelivered(message: number): Mismatch {
     const { messages } = this.#table;
     const subject = `the messages of key ${messages.keyNameOf(message)} that consumers received`;
-    return missingFrom(subject, messages.valueOf(message));
+    return lacking(subject, [messages.valueOf(message)]);
   }
 
   evidence({ message, ops, claim: text, mismatch, steps, rulesOut, detail }: Argument): Evidence {

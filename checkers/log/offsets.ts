@@ -1,7 +1,7 @@
 /** Checks that offsets and messages correspond one to one. */
 
 import { NONE } from '../../src/index.ts';
-import { inWords } from '../lib/expectations.ts';
+import { inWords } from '../lib/mismatch.ts';
 import type { MessageRows } from './log-table.ts';
 import type { Subject } from './subject.ts';
 

@@ -2,7 +2,7 @@
 
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
 import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
-import { outOfRange } from '../lib/expectations.ts';
+import { outOfRange } from '../lib/mismatch.ts';
 import { listed } from '../lib/wording.ts';
 import type { Hold } from './holds.ts';
 

@@ -2,8 +2,8 @@
 
 import type { Anomaly, History, Key } from '../../src/index.ts';
 import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
-import { inWords, outOfRange } from '../lib/expectations.ts';
 import type { Findings } from '../lib/findings.ts';
+import { inWords, outOfRange } from '../lib/mismatch.ts';
 import { Largest, type Stamped } from './largest.ts';
 
 export interface TokensInput {

@@ -2,7 +2,7 @@
 
 import type { Anomaly, History } from '../../src/index.ts';
 import { describeOp, keyPrefix } from '../lib/describe-op.ts';
-import { inWords, outOfRange } from '../lib/expectations.ts';
+import { inWords, outOfRange } from '../lib/mismatch.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import { boundText, type Limiter } from './bound.ts';
 import type { OverGrant } from './over-grants.ts';

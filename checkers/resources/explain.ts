@@ -10,7 +10,7 @@ import {
   type WeakerPromise,
 } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
-import { inWords } from '../lib/expectations.ts';
+import { inWords } from '../lib/mismatch.ts';
 import { abridged, clockFor, counted, fitting, listed } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
 import { adviceSentences, faultName, suspectFaults } from './advice.ts';

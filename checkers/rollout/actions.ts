@@ -3,7 +3,7 @@
  * moment, so the operator is blamed only for its own actions and not for crashed nodes.
  */
 import type { Mismatch } from '../../src/index.ts';
-import { inWords, missingFrom, outOfRange, unequal, unexpectedIn } from '../lib/expectations.ts';
+import { inWords, lacking, outOfRange, surplus, unequal } from '../lib/mismatch.ts';
 import { listed } from '../lib/wording.ts';
 
 /** One entry of the result of `trail`. */
@@ -77,7 +77,7 @@ export class ActionChecker {
         'untrue-event',
         step,
         `an event says that ${member} was ${did.slice('say-'.length)}, which did not happen`,
-        missingFrom('the actions before the event', `${claimed} ${member}`),
+        lacking('the actions before the event', [`${claimed} ${member}`]),
       );
     if (did === 'add') this.#add(step);
     if (did === 'remove') this.#remove(step);
@@ -99,7 +99,7 @@ export class ActionChecker {
         'doubled-member',
         step,
         `${member} was added, but already exists`,
-        unexpectedIn(`the members before ${member} was added`, member),
+        surplus(`the members before ${member} was added`, [member]),
       );
     this.#there.add(member);
     this.#away.delete(member);

@@ -1,6 +1,6 @@
 /** A point-in-time snapshot of a cluster, as returned by `observe`. */
 import type { Mismatch } from '../../src/index.ts';
-import { inWords, unequal } from '../lib/expectations.ts';
+import { inWords, unequal } from '../lib/mismatch.ts';
 import { counted } from '../lib/wording.ts';
 
 /** A member's name, version and readiness. */

@@ -25,10 +25,10 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { inOrder } from '../lib/describe-op.ts';
-import { inWords, outOfRange } from '../lib/expectations.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
+import { inWords, outOfRange } from '../lib/mismatch.ts';
 import { optional, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { isMalformed, type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';

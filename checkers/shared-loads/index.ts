@@ -19,9 +19,9 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { outOfRange } from '../lib/expectations.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
+import { outOfRange } from '../lib/mismatch.ts';
 import { optional, POSITIVE_INTEGER, parseOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 

@@ -1,7 +1,7 @@
 /** Compares the harness's record with the ground truth from the system under test. */
 
 import type { Mismatch, NewOp } from '../../src/index.ts';
-import { inWords, outOfRange, unequal } from '../lib/expectations.ts';
+import { inWords, outOfRange, unequal } from '../lib/mismatch.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import { CUT, type ObservedFault, type Report, type SeenRequest } from './report.ts';
 

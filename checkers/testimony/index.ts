@@ -15,8 +15,8 @@ import {
   TRAITS,
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { inWords } from '../lib/expectations.ts';
 import { Findings, validResult } from '../lib/findings.ts';
+import { inWords } from '../lib/mismatch.ts';
 import { parseOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { contradictionsIn } from './compare.ts';

@@ -3,8 +3,8 @@
  * every requested change exactly once, in revision order.
  */
 
-import { inWords, missingFrom, outOfRange } from '../lib/expectations.ts';
 import { isSettled, type Settling } from '../lib/facts.ts';
+import { inWords, lacking, outOfRange } from '../lib/mismatch.ts';
 import type { Known, KnownChanges } from '../lib/revisions/known-changes.ts';
 import type { RejectedWatch, Watch } from '../lib/revisions/operations.ts';
 
@@ -20,7 +20,7 @@ export function checkWatch(watch: Watch, changes: KnownChanges): void {
       return explain.evidence(
         watch,
         `${text}, although operation ${known.by.index} shows that change`,
-        missingFrom(`the revisions of key ${key} that operation ${watch.index} delivered`, revision),
+        lacking(`the revisions of key ${key} that operation ${watch.index} delivered`, [revision]),
         known.by.index,
       );
     });

@@ -2,8 +2,8 @@
 
 import type { Anomaly, History, Mismatch } from '../../../src/index.ts';
 import { describeOp, inOrder } from '../describe-op.ts';
-import { inWords } from '../expectations.ts';
 import { formatValue } from '../findings.ts';
+import { inWords } from '../mismatch.ts';
 import type { Known } from './known-changes.ts';
 import type { Change, Completed } from './operations.ts';
 

@@ -2,7 +2,7 @@
  * Checks revisions against real-time order: once a revision has been observed, later changes must get a
  * higher revision and later reads must include it.
  */
-import { outOfRange } from '../expectations.ts';
+import { outOfRange } from '../mismatch.ts';
 import type { KnownChanges } from './known-changes.ts';
 import type { Completed, Operations } from './operations.ts';
 

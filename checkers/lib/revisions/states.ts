@@ -1,7 +1,7 @@
 /** Checks that a state matches the store at its revision, that is, each key's last change by then. */
 
 import type { Key } from '../../../src/index.ts';
-import { inWords, unequal } from '../expectations.ts';
+import { inWords, unequal } from '../mismatch.ts';
 import { changeText } from './explain.ts';
 import type { Known, KnownChanges } from './known-changes.ts';
 import type { Change, State } from './operations.ts';
