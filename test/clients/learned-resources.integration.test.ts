@@ -27,7 +27,9 @@ it('a failure takes at most 25 lines, and the report and --verbose have the rest
   const user = notesUser();
   const { exitCode, stdout, stderr } = await user.run(`test target.yaml ${OPTIONS} --seed 1`);
   expect(exitCode, stderr).toBe(1);
-  expect(stdout).toMatch(/^INVALID .*\n {2}✗ resources: .*\n +lost-update: .*\n +1\. /);
+  expect(stdout).toMatch(
+    /^INVALID .*\n {2}✗ resources: .*\n +lost-update: .*\n.*\n +expected .*\n +observed .*\n +1\. /,
+  );
   expect(stdout).toMatch(/\nnext +npx --no-install faultline explain latest\n/);
   // Progress lines depend on the speed of the machine.
   const notes = stderr.split('\n').filter((line) => !line.startsWith('sim '));

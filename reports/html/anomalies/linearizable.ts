@@ -98,7 +98,9 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
       };
     return { op, note: history.nodeOf(op) === undefined ? undefined : `process ${history.processAt(op)}` };
   });
-  const legend = 'A dot marks where an operation takes effect in the longest valid order of the witness.';
+  const legend =
+    'A dot marks where an operation takes effect in the longest valid order of the witness. ' +
+    'The witness leaves out the updates that its proof does not need.';
   return {
     title: 'The operations, and the result that no order of them explains',
     marks,

@@ -84,7 +84,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     symptom: sentences.at(-1) ?? null,
     // A simulated run's experiments say more than a real run's unconfirmed faults.
     conclusion: isSuperseded ? [] : sentences.slice(0, -1),
-    needsNoFault: headline !== null && faults.length === 0 && source === undefined,
+    needsNoFault: sentences.length > 0 && faults.length === 0 && source === undefined,
     isOfAnotherRun,
     failingRound: failingRoundOf(result, isOfAnotherRun),
     anomalyArgument: witness && quoted(String(witness.type)),
