@@ -385,6 +385,8 @@ const open: CommandSpec = {
   epilogue: `Examples:
   faultline open
       the report of the latest run, which is rendered first if it is missing
+  faultline open night
+      the page of the suite that was run with --out night
 
 It uses open on macOS, and xdg-open elsewhere. If that fails, it prints the path and still exits with 0.`,
   load: async () => (await import('./commands/open.ts')).open,

@@ -10,7 +10,11 @@ it.each([
   [{ reason: 'n1: job 9 is gone' }, 'n1: job 9 is gone', []],
   [{ reason: 'jobs: job 9 is gone' }, 'Job 9 is gone', []],
   [{ reason: `jobs: ${LONG}` }, 'Lost job', [LONG]],
-  [{ reason: 'jobs: job 9 is gone', headline: 'Lost job', conclusion: ['A.'] }, 'Job 9 is gone', ['A.']],
+  [
+    { reason: 'jobs: job 9 is gone', headline: 'Lost job', conclusion: ['A.', 'B.'] },
+    'Job 9 is gone',
+    ['B.', 'A.'],
+  ],
   [{ reason: 'jobs: job 9 is gone', headline: 'A job vanished' }, 'A job vanished', ['Job 9 is gone']],
 ])('the title and the sentences of %j', (fields, title, sentences) => {
   const failure = { checker: 'jobs', type: 'lost-job', ...fields };

@@ -1,8 +1,10 @@
 /** What the page, the console, the Markdown summary and `serve` all say about a suite's failure. */
+
 import { quoted } from '../core/escaping/shell-word.ts';
 import { isNews, type ShrunkFailure, type SuiteFailure, type SuiteOutcome, trackedIn } from './suite.ts';
 import type { FailureNeeds, Frequency, SuiteNight } from './suite-history.ts';
 import { cellName, earlierNightName, nightName, withShortCommits } from './suite-names.ts';
+import { symptomFirst } from './symptom-first.ts';
 
 const TITLE_CHARS_MAX = 80;
 const SAME_SYMPTOM = 'same symptom as a fixed failure';
@@ -54,7 +56,7 @@ export function failureTitle(failure: Described): string {
 
 /** The sentences below the title. Without a conclusion, the anomaly's message takes its place. */
 export function failureSentences(failure: Described): readonly string[] {
-  if (failure.conclusion?.length) return failure.conclusion;
+  if (failure.conclusion?.length) return symptomFirst(failure.conclusion);
   const message = anomalyMessage(failure);
   return message === failureTitle(failure) ? [] : [message];
 }

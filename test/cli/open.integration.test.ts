@@ -31,6 +31,19 @@ it.each(['open', 'report latest --open'])('%s renders the report, and passes its
   expect(existsSync(report)).toBe(true);
 });
 
+it('opens the page of a suite, by its directory or its path', async () => {
+  user.write(
+    's.yaml',
+    'tests: [{ targets: raft, workloads: register, nemeses: none, time-limit: 1, seeds: 1 }]',
+  );
+  await user.run('suite s.yaml --out night -j 1');
+  installOpener('exit 0');
+  for (const name of ['night', 'night/index.html'])
+    expect(await user.runJson(`open ${name}`)).toMatchObject({
+      page: expect.stringMatching(/night.index\.html$/),
+    });
+});
+
 it('prints the path and the reason if the opener fails', async () => {
   installOpener('exit 3');
   // The wait for a failure must not end first on a busy machine.

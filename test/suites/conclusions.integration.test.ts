@@ -35,15 +35,13 @@ async function expectOneStory(user, night) {
     `${dir}/failures/${failure.id}.md`,
     `site-${night}/index.html`,
   ];
-  const story = lettersOf(failure.conclusion.join(''));
   expect(failure.conclusion.length).toBeOneOf([1, 2, 3]);
   for (const text of [stdout, ...files.map((file) => user.read(file))]) {
     expect(lettersOf(text)).toContain(lettersOf(failureTitle(failure)));
-    expect(lettersOf(text)).toContain(story);
+    for (const sentence of failure.conclusion) expect(lettersOf(text)).toContain(lettersOf(sentence));
   }
   const hero = lettersOf(/<h1>.*?<\/header>/s.exec(user.read(report))[0]);
   expect(hero).toContain(lettersOf(failure.headline));
-  // The report puts the symptom first, so its order differs.
   for (const sentence of failure.conclusion) expect(hero).toContain(lettersOf(sentence));
   expect(stdout).toContain(`${report}\n\n`);
   return failure;

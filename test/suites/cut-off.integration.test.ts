@@ -231,6 +231,7 @@ describe('an interrupted suite', () => {
     const read = (...parts) => project.read(path.relative(project.dir, dir), ...parts);
     expect(existsSync(path.join(dir, 'outcome.json'))).toBe(false);
     expect(read('index.html').match(/<header class="hero (\w+)"/)[1]).toBe('invalid');
+    expect(read('index.html')).toContain('the suite was interrupted');
     for (const file of readdirSync(dir, { recursive: true }).filter((name) => name.endsWith('result.json')))
       expect(JSON.parse(read(file)).valid, file).toBe(false);
     const user = new InProcessUser();

@@ -24,7 +24,6 @@ import {
   paragraph,
   readyLines,
   reportLine,
-  symptomFirst,
   timelineLines,
 } from '../../text/explain/console.ts';
 import { mainFindingsOf } from '../../text/explain/explanation.ts';
@@ -37,6 +36,7 @@ import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-
 import type { Explained } from '../../views/explained.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
 import { closestRun, type SimulatorSearch } from '../../views/simulator-search.ts';
+import { symptomFirst } from '../../views/symptom-first.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { runsDirOf, shrinkRequestOf } from '../options/inputs.ts';

@@ -1,8 +1,9 @@
 /** `faultline open`: shows the report of a stored run in the browser. */
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { isSuite } from '../../serve/suite-directories.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { FILES, LATEST } from '../../store/run-directory.ts';
 import { findRun } from '../../store/run-list.ts';
@@ -12,8 +13,16 @@ import { openReport } from '../opener.ts';
 import { runsDirOf } from '../options/inputs.ts';
 import { Options } from '../options/option.ts';
 
+const SUITE_PAGE = 'index.html';
+
 export const open: Command = async (options, session) => {
   const { terminal } = session;
+  const suite = suiteDirOf(options.text('run'));
+  if (suite !== undefined) {
+    const page = containedPath(suite, SUITE_PAGE);
+    terminal.out(labelled('page', quoted(displayPath(page))));
+    return { exitCode: EXIT.valid, json: { page: resolve(page), opened: await openReport(page, terminal) } };
+  }
   const dir = findRun(options.text('run') ?? LATEST, runsDirOf(options));
   // A run may come from anywhere, and a link in it must not make the opener start another file.
   const file = containedPath(dir, FILES.report);
@@ -25,3 +34,10 @@ export const open: Command = async (options, session) => {
   const opened = await openReport(file, terminal);
   return { exitCode: EXIT.valid, json: { run: resolve(dir), report: resolve(file), opened } };
 };
+
+/** Undefined unless the argument names the directory or the page of a suite. */
+function suiteDirOf(name: string | undefined): string | undefined {
+  if (name === undefined) return undefined;
+  const dir = basename(name) === SUITE_PAGE ? dirname(name) : name;
+  return isSuite(dir) ? dir : undefined;
+}

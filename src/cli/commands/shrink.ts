@@ -28,7 +28,6 @@ import {
   locationLine,
   otherCauseLines,
   paragraph,
-  symptomFirst,
 } from '../../text/explain/console.ts';
 import { labelled } from '../../text/format.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
@@ -38,6 +37,7 @@ import { sizeJson, strictDiskLines, summaryLine } from '../../text/shrink.ts';
 import { scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Cutoff, Shrinking } from '../../views/shrinking.ts';
+import { symptomFirst } from '../../views/symptom-first.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { recordingOf, shrinkRequestOf } from '../options/inputs.ts';

@@ -58,6 +58,11 @@ export const SEARCH_WARNINGS = {
       `the budget ran out with ${counted(cases, 'test case')} unfinished; raise "budget"` +
       (hasRegressions ? '; regressions and their variants run first, within the same budget' : ''),
   },
+  'suite-interrupted': {
+    text: (_: object) =>
+      'the suite was interrupted, so its results, and the links between its reports, may be incomplete; ' +
+      '--resume continues it',
+  },
   'in-more-cases': {
     text: ({ cases }: About & { cases: number }) =>
       `the previous warning also applies to ${counted(cases, 'more test case')}`,

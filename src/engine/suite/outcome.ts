@@ -143,6 +143,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     troubles: [...errors, ...all.filter(isError).map(errorOf)],
     ...warningFields([
       ...warningsOf(stored, verdicts, remembered),
+      ...(interrupted ? [warning('suite-interrupted', {})] : []),
       ...(wasStopped ? [] : budgetWarning(verdicts)),
       ...recoveryWarnings({ slowestRecovery }),
       ...cellWarnings(cells.map((cell) => ({ id: cell.id, warnings: warningsBesideSlowRecovery(cell) }))),

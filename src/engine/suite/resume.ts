@@ -23,7 +23,8 @@ export function differenceOf(head: SuiteHead, other: SuiteHead): string | null {
   if (idsOf(head) !== idsOf(other)) return 'its tests differ';
   if (head.fingerprint === undefined || other.fingerprint === undefined) return null;
   if (head.fingerprint.tests !== other.fingerprint.tests) return 'its tests have other options';
-  return head.fingerprint.code === other.fingerprint.code ? null : 'it tested other code';
+  if (head.fingerprint.code === other.fingerprint.code) return null;
+  return 'it tested other code (every source file of the project counts, even a new one)';
 }
 
 /** The suite that the command line and the suite file describe. */

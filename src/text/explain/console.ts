@@ -5,6 +5,7 @@ import type { Explained } from '../../views/explained.ts';
 import type { Cause, DiagramRow } from '../../views/report.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
+import { symptomFirst } from '../../views/symptom-first.ts';
 import { displayPath, labelled, plural } from '../format.ts';
 import { copiesLines } from './copies.ts';
 import { rowLines } from './explanation.ts';
@@ -16,11 +17,6 @@ const ROWS_MAX = 16;
 /** Ends the lines with an empty one, unless there are none. */
 export function paragraph(lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [...lines, ''];
-}
-
-/** The last sentence of a conclusion says what the clients saw, which a reader needs first. */
-export function symptomFirst(conclusion: readonly string[]): string[] {
-  return [...conclusion.slice(-1), ...conclusion.slice(0, -1)];
 }
 
 export function causeLines({ conclusion = [], copies }: Cause): string[] {
