@@ -258,7 +258,7 @@ it('blames the budget for a cell without seeds, unless the suite was stopped', (
       { previous: null, records: [], errors: [], interrupted },
     ).warnings;
   expect(warningsIf(false)).toEqual(['the budget ran out with 1 test case unfinished; raise "budget"']);
-  expect(warningsIf(true)).toEqual([]);
+  expect(warningsIf(true)).toEqual([expect.stringMatching(/^the suite was interrupted/)]);
 });
 
 describe('a cell whose seeds have passed, but are too few', () => {
