@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { SUITE_FILES } from '../../engine/suite/suite-store.ts';
 import { isSuite } from '../../serve/suite-directories.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { FILES, LATEST } from '../../store/run-directory.ts';
@@ -13,13 +14,11 @@ import { openReport } from '../opener.ts';
 import { runsDirOf } from '../options/inputs.ts';
 import { Options } from '../options/option.ts';
 
-const SUITE_PAGE = 'index.html';
-
 export const open: Command = async (options, session) => {
   const { terminal } = session;
   const suite = suiteDirOf(options.text('run'));
   if (suite !== undefined) {
-    const page = containedPath(suite, SUITE_PAGE);
+    const page = containedPath(suite, SUITE_FILES.page);
     terminal.out(labelled('page', quoted(displayPath(page))));
     return { exitCode: EXIT.valid, json: { page: resolve(page), opened: await openReport(page, terminal) } };
   }
@@ -38,6 +37,6 @@ export const open: Command = async (options, session) => {
 /** Undefined unless the argument names the directory or the page of a suite. */
 function suiteDirOf(name: string | undefined): string | undefined {
   if (name === undefined) return undefined;
-  const dir = basename(name) === SUITE_PAGE ? dirname(name) : name;
+  const dir = basename(name) === SUITE_FILES.page ? dirname(name) : name;
   return isSuite(dir) ? dir : undefined;
 }

@@ -52,7 +52,7 @@ export function readingRank(anomaly: Ranked): number {
 
 /** Sorts by `readingRank`, and then by severity. */
 export function inReadingOrder<T extends Ranked>(anomalies: readonly T[]): T[] {
-  // Without a crash, work that is still missing is waiting for nothing.
+  // Without a crash, severity alone orders what clients saw, because no work is queued for a crashed node.
   const hasCrash = anomalies.some((each) => anomalyTraits(each).severity === 'crash');
   const rankOf = (anomaly: T): number => Math.max(readingRank(anomaly), hasCrash ? 0 : 1);
   return bySeverity(anomalies).sort((a, b) => rankOf(a) - rankOf(b));

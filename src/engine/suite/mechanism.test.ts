@@ -79,7 +79,7 @@ const [KILL, POWER] = [finding('kill'), finding('power')];
 const BOTH = { findings: [KILL, POWER] };
 
 describe('a bug that two faults expose', () => {
-  it('is told once, with each way to reproduce it', async () => {
+  it('is reported once, with each way to reproduce it', async () => {
     const outcome = night(BOTH);
     const outputs = await outputsOf(outcome);
     expect(outputs[0]).toContain('<h1>1 new failure</h1>');
