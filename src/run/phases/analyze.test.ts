@@ -49,12 +49,12 @@ it.each([
 
 describe('a run that is cut short', () => {
   const STALE = { type: 'stale', message: 'a read is stale', ops: [0], ...TRAITS.stale };
-  const cutShort = (anomalies, untilMs, evidence = { interrupted: true }) => {
+  const cutShort = (anomalies, untilMs, evidence = { interrupted: true }, more = {}) => {
     const result = { ...failing('set', LOSS), anomalies };
     const listed = [{ ...checkerOf(result), curableByWaiting: ['lost'] }];
     const faults = [{ ...faultOf(0, untilMs), nodes: [] }];
     const late = historyOf([{ process: 0, f: 'read', fromMs: 11_000, toMs: 11_010 }]);
-    return analyzed([], { checks: { listed }, faults, evidence, history: late }).results[0];
+    return analyzed([], { checks: { listed }, faults, evidence, history: late, ...more }).results[0];
   };
 
   it.each([null, 5000])('has lost nothing for certain if its last fault ended at %s ms', (untilMs) => {
@@ -66,6 +66,19 @@ describe('a run that is cut short', () => {
   it('keeps a loss that outlasts the recovery period, as does a run that is whole', () => {
     expect(cutShort([LOSS], 500).anomalies).toEqual([LOSS]);
     expect(cutShort([LOSS], 5000, {}).anomalies).toEqual([LOSS]);
+  });
+
+  it('keeps a loss if its short recovery has ended normally', () => {
+    const evidence = { incomplete: 'round 2 was omitted' };
+    expect(cutShort([LOSS], 5000, evidence, { shortRecoveryEndNs: 10e9 }).anomalies).toEqual([LOSS]);
+  });
+
+  it('keeps the anomalies of two excuses', () => {
+    const evidence = { interrupted: true, starved: [{ fromNs: 0, untilNs: 20e9 }] };
+    expect(cutShort([LOSS, OUTAGE], 5000, evidence)).toMatchObject({
+      valid: 'unknown',
+      excused: { by: 'starvation', anomalies: [LOSS, OUTAGE] },
+    });
   });
 });
 
