@@ -184,6 +184,17 @@ describe('a read that misses a write', () => {
     expect(text).toContain('db-2 became the leader by T, but db-1 did not step down');
   });
 
+  it('is not called former if its rival has declared the same term', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 1, 'write', 4711), op(4, 0, 'read')];
+    const { finding } = (await explained('failover', ops)).replay;
+    const headline = (termOf) => {
+      const terms = finding.leaders.terms.map((each, i) => ({ ...each, term: termOf(i) }));
+      return findingSentences(findingOf(finding, finding.path, terms), [], () => undefined)[0];
+    };
+    expect(headline(() => '7')).toBe('db-1 and db-2 were both elected leader for term 7.');
+    expect(headline(String)).toBe('The former leader db-1 served a read.');
+  });
+
   it('came from a node that had lost the write, although others kept it', async () => {
     const restart = [fault(2.2, 'kill', ['db-3']), fault(2.3, 'start', ['db-3'])];
     const { text, diagnosis } = await explained('no-disk', [
@@ -246,7 +257,7 @@ describe('a read that misses a write', () => {
 
   it.each([
     ['late-apply', 'db-3 served a read before it had applied', 'later returned the write'],
-    ['no-apply', 'The cause is not known: db-3 had received a write', 'later still lacked the write'],
+    ['no-apply', 'db-3 had received a write, but served a read without it', 'later still lacked the write'],
   ])('is repeated, to tell a late write from a discarded one: %s', async (flaw, headline, later) => {
     const { text } = await explained(flaw, [op(2, 0, 'write', 4711), op(2.1, 2, 'read')]);
     expect(text).toContain(headline);

@@ -1,16 +1,16 @@
 /** What the observed replay of a shrunk run says about its failure. `explain` and suites both use it. */
 import type { Catalog } from '../../catalog.ts';
-import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
+import { type ConclusionInput, conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
 import {
   conclusionOfCopies,
   isDecisive,
-  neededRival,
+  repeatedReadSentences,
   supersedes,
-  withRepeatedRead,
 } from '../../rca/copies/conclusion.ts';
+import { inMinimalRun } from '../../rca/copies/finding.ts';
 import { keyActionsOf } from '../../rca/copies/key-actions.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
@@ -41,6 +41,17 @@ export const NAME_FIELDS: readonly string[] = [
   'nodes',
 ];
 
+/** Undefined if the replay has not failed. */
+export function conclusionInputOf(
+  { smallest, isMinimal }: Pick<Shrinking, 'smallest' | 'isMinimal'>,
+  replay: ObservedReplay,
+): ConclusionInput | undefined {
+  const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
+  const nodes = nodesOfScenario(smallest.scenario);
+  const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
+  return anomaly && { ...facts, anomaly, unshrunk: unshrunkRun(replay), isShrunk: true };
+}
+
 export async function causeOfReplay(
   shrunk: Pick<Shrinking, 'smallest' | 'pairs' | 'isMinimal'>,
   replay: ObservedReplay,
@@ -48,16 +59,13 @@ export async function causeOfReplay(
   catalog: Catalog,
   signal?: AbortSignal,
 ): Promise<Omit<Explained['cause'], 'summary' | 'findings' | 'curve'>> {
-  const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
-  const { smallest, isMinimal } = shrunk;
-  const nodes = nodesOfScenario(smallest.scenario);
-  const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
+  const { faults, results, anomaly, finding } = replay;
+  const run = conclusionInputOf(shrunk, replay);
   const unshrunk = unshrunkRun(replay);
-  const run = anomaly && { ...facts, anomaly, unshrunk, isShrunk: true };
   const diagnosis = run && diagnose(run);
-  const { finding } = replay;
-  const decisive = isDecisive(finding, diagnosis) ? finding : undefined;
-  const keyActions = decisive && keyActionsOf(decisive, neededRival(facts, decisive));
+  const known = isDecisive(finding, diagnosis) ? finding : undefined;
+  const decisive = known && shrunk.isMinimal ? inMinimalRun(known) : known;
+  const keyActions = decisive && keyActionsOf(decisive);
   const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal, keyActions);
   const evidence = {
     ...(timelines.steps && { steps: timelines.steps }),
@@ -69,7 +77,7 @@ export async function causeOfReplay(
   const ofCopies = input && decisive && conclusionOfCopies(input, decisive, siteLocator());
   const cause = {
     ...(ofCopies ?? {
-      conclusion: input === undefined ? [] : withRepeatedRead(conclusionOf(input), finding, diagnosis),
+      conclusion: input === undefined ? [] : conclusionOf(input, repeatedReadSentences(finding, diagnosis)),
       ...(diagnosis && { diagnosis: { stage: diagnosis.stage, defect: diagnosis.defect } }),
     }),
     ...(finding && { copies: pictureOf(finding, faults) }),

@@ -7,7 +7,6 @@ import { conclusionOfRun } from '../../rca/conclusion/conclusion.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { isDecisive } from '../../rca/copies/conclusion.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import { sizeOf, sizeText } from '../../text/shrink.ts';
@@ -16,9 +15,9 @@ import type { Shrinking } from '../../views/shrinking.ts';
 import type { Context } from '../context.ts';
 import { preliminaryCause } from '../explain/anomaly-cause.ts';
 import { withFinding } from '../explain/followed-replay.ts';
-import { type ObservedReplay, observe, unshrunkRun } from '../explain/observed-replay.ts';
+import { type ObservedReplay, observe } from '../explain/observed-replay.ts';
 import { causeOfStored } from '../explain/original-run.ts';
-import { causeOfReplay } from '../explain/replay-cause.ts';
+import { causeOfReplay, conclusionInputOf } from '../explain/replay-cause.ts';
 import { storeCause } from '../explain/stored-cause.ts';
 import { reportHeadline } from '../report.ts';
 import { pluginsOf } from '../shrink.ts';
@@ -88,14 +87,12 @@ async function replayedCause(
   return { cause, mechanism: mechanismOfReplay(replay, shrunk) };
 }
 
-function mechanismOfReplay(replay: ObservedReplay, { smallest, isMinimal }: Shrunk): string | undefined {
-  const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
-  const nodes = nodesOfScenario(smallest.scenario);
-  const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
-  const diagnosis = anomaly && diagnose({ ...facts, anomaly, unshrunk: unshrunkRun(replay), isShrunk: true });
+function mechanismOfReplay(replay: ObservedReplay, shrunk: Shrunk): string | undefined {
+  const run = conclusionInputOf(shrunk, replay);
+  const diagnosis = run && diagnose(run);
   // The copies of a value overrule the calls, and name no code that would tell two bugs apart.
   if (diagnosis === undefined || isDecisive(replay.finding, diagnosis)) return undefined;
-  return mechanismOf(diagnosis, diagnosis.operation && history.op(diagnosis.operation.index));
+  return mechanismOf(diagnosis, diagnosis.operation && replay.history.op(diagnosis.operation.index));
 }
 
 /** By itself a report opens with the leading anomaly, so only another one needs a stored cause. */

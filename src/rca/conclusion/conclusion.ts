@@ -17,12 +17,13 @@ import { leadingSentences, withUnknownCause } from './wording/sentences.ts';
 
 export type { ConclusionInput };
 
-export function conclusionOf(given: ConclusionInput): readonly string[] {
+/** `findings` are sentences from experiments, which support the diagnosis. */
+export function conclusionOf(given: ConclusionInput, findings: readonly string[] = []): readonly string[] {
   const input = { ...given, faults: given.faults.map(completed) };
   const story = storyOf(input);
   const diagnosis = diagnose(input);
   const outcome = outcomeSentence(story, input, diagnosis);
-  if (diagnosis !== undefined) return [...diagnosisSentences(diagnosis), outcome];
+  if (diagnosis !== undefined) return [...diagnosisSentences(diagnosis), ...findings, outcome];
   // A violated assertion is a cause. Faults and operations are only a trigger.
   const isTrigger =
     (hasRecordedCalls(input) || input.isShrunk === true) &&

@@ -2,6 +2,7 @@
 import { isFaultOfKind } from '../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
+import { recipientOf } from '../../core/history/recipient.ts';
 import type { CallStack } from '../../core/program-action.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
 import { injectedValue } from '../conclusion/injected-value.ts';
@@ -264,6 +265,13 @@ export class Clauses {
     const observer = suspect.observer!;
     const read = this.#history.accessAt(observer) === 'read' ? 'read' : `"${this.#history.fAt(observer)}"`;
     return [`${when}, ${server} answered the ${read} from ${state}${this.#site(sent)}`];
+  }
+
+  rival(op: number): string {
+    const node = recipientOf(this.#history, op);
+    const place = node === undefined ? '' : ` on ${node}`;
+    const write = `${operationText(this.#history, op)} (op ${op})`;
+    return `the failure needs another write, ${write}, which ran${place} at the same time`;
   }
 
   laterRead(): string[] {

@@ -1,5 +1,4 @@
 /** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
-import { recipientOf } from '../../core/history/recipient.ts';
 import type { Cause } from '../../views/report.ts';
 import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
@@ -9,11 +8,10 @@ import { clauseOf } from '../conclusion/wording/clauses.ts';
 import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
 import { outcomeSentence } from '../conclusion/wording/outcome.ts';
-import { listed, moment, operationText, sentence } from '../conclusion/wording/phrases.ts';
+import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import { findingSentences } from './sentences.ts';
-import { overlappingWrite } from './suspects.ts';
 
 type Defect = NonNullable<Cause['diagnosis']>;
 
@@ -23,12 +21,14 @@ const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   failover: { stage: 'replicated', defect: 'missing' },
   'former-leader-write': { stage: 'replicated', defect: 'out-of-order' },
   'former-leader-read': { stage: 'observed', defect: 'missing' },
+  'shared-term': { stage: 'replicated', defect: 'out-of-order' },
   stale: { stage: 'observed', defect: 'missing' },
   unreplicated: { stage: 'replicated', defect: 'missing' },
   overwritten: { stage: 'retained', defect: 'out-of-order' },
   'not-recovered': { stage: 'restored', defect: 'missing' },
   'applied-late': { stage: 'observed', defect: 'missing' },
   'not-applied': { stage: 'unknown', defect: 'unknown' },
+  concurrent: { stage: 'unknown', defect: 'unknown' },
   rejected: { stage: 'acknowledged', defect: 'missing' },
   repeated: { stage: 'applied', defect: 'repeated' },
 };
@@ -45,9 +45,9 @@ const KINDS_OF_FAILOVER: readonly Finding['kind'][] = [
   'failover',
   'former-leader-write',
   'former-leader-read',
+  'shared-term',
 ];
 const FAULTS_LISTED_MAX = 3;
-const RIVAL_HEADLINE = 'Of two concurrent writes, only one shows in the result, as in a lost update.';
 
 /** False if the experiments could change the conclusion only by showing a failover. */
 export function mayNeedCopies(diagnosis: Diagnosis | undefined): boolean {
@@ -91,17 +91,13 @@ export function conclusionOfCopies(
   // The finding already says whether the read has reached another node.
   const response = story.response && { ...story.response, isLocal: false };
   const violation = story.facts.find(({ kind }) => kind === 'violation');
-  const rival = neededRival(input, finding);
-  const [headline, ...account] = findingSentences(finding, input.faults, siteOf);
   const context = [
     ...neededFaults(input),
-    ...(rival === undefined ? [] : [rivalClause(input.history, rival)]),
     ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
   ];
   return {
     conclusion: [
-      rival === undefined ? headline! : RIVAL_HEADLINE,
-      ...account,
+      ...findingSentences(finding, input.faults, siteOf),
       ...context.map((clause) => sentence(clause, input.nodes)),
       outcomeSentence({ ...story, response }, input, undefined),
     ],
@@ -110,14 +106,12 @@ export function conclusionOfCopies(
 }
 
 /** The decoded calls show which copy a read used, and the repeated read shows whether that copy only lags. */
-export function withRepeatedRead(
-  conclusion: readonly string[],
+export function repeatedReadSentences(
   finding: Finding | undefined,
   diagnosis: Diagnosis | undefined,
-): readonly string[] {
-  if (diagnosis?.stage !== 'observed' || !finding?.path?.later?.isHealed) return conclusion;
-  const clauses = new Clauses(finding, [], () => undefined).laterRead();
-  return conclusion.toSpliced(-1, 0, ...clauses.map((clause) => sentence(clause, [])));
+): string[] {
+  if (diagnosis?.stage !== 'observed' || !finding?.path?.later?.isHealed) return [];
+  return new Clauses(finding, [], () => undefined).laterRead().map((clause) => sentence(clause, []));
 }
 
 /** If a node had the write and did not use it, only what it has logged since a fault may say why. */
@@ -128,21 +122,6 @@ function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
   const fault = input.faults.findLast(({ atMs, nodes }) => atMs < readMs && nodes.includes(finding.node));
   const line = fault && novelLogLine(input, { sinceMs: fault.atMs, nodes: [finding.node] });
   return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];
-}
-
-/** Many writes overlap by chance, but in a minimal run, shrinking has shown that this one matters. */
-export function neededRival(
-  { history, isMinimal }: Pick<ConclusionInput, 'history' | 'isMinimal'>,
-  { kind, suspect }: KnownFinding,
-): number | undefined {
-  return isMinimal && kind === 'not-applied' ? overlappingWrite(history, suspect) : undefined;
-}
-
-function rivalClause(history: ConclusionInput['history'], rival: number): string {
-  const node = recipientOf(history, rival);
-  const place = node === undefined ? '' : ` on ${node}`;
-  const write = `${operationText(history, rival)} (op ${rival})`;
-  return `the failure needs another write, ${write}, which ran${place} at the same time`;
 }
 
 function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {

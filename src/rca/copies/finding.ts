@@ -8,6 +8,7 @@ import type { Evidence } from './evidence.ts';
 import { Leaders } from './leaders.ts';
 import type { ReadPath } from './read-path.ts';
 import type { StoredCopy } from './stored-copies.ts';
+import { overlappingWrite } from './suspects.ts';
 import { type Downtime, isByCrash, isHeld, isLoss } from './trail.ts';
 import { NEVER, type Transfer } from './transfers.ts';
 
@@ -22,6 +23,8 @@ export type Mechanism =
       readonly election: NodeSpan;
       readonly node: string;
     }
+  /** The same, but the two nodes have declared the same term, so neither is the former leader. */
+  | { readonly kind: 'shared-term'; readonly election: NodeSpan; readonly node: string }
   /** The read used only nodes that lacked the write, and this one had lost it in a crash. */
   | { readonly kind: 'forgotten'; readonly node: string }
   /** The read used only nodes that lacked the write. */
@@ -36,6 +39,8 @@ export type Mechanism =
   | { readonly kind: 'applied-late'; readonly node: string }
   /** The read's node had received the write, and nothing shows why it did not use the write. */
   | { readonly kind: 'not-applied'; readonly node: string }
+  /** The same, and shrinking has shown that the failure needs this overlapping write. */
+  | { readonly kind: 'concurrent'; readonly node: string; readonly rival: number }
   /** The write was reported as failed, and a read returned it. */
   | { readonly kind: 'rejected' }
   /** The write took effect twice. This message brought it on its way again, and the node stored it again. */
@@ -64,6 +69,13 @@ export function findingOf(
   const facts = { ...evidence, at, path, leaders: new Leaders(terms, evidence.trail) };
   const mechanism = evidence.suspect.symptom === 'extra' ? surplus(facts) : (loss(facts) ?? badRead(facts));
   return { ...facts, ...(mechanism ?? { kind: 'unknown' }) };
+}
+
+/** Many writes overlap by chance, but each write of a minimal run matters. */
+export function inMinimalRun(finding: KnownFinding): KnownFinding {
+  if (finding.kind !== 'not-applied') return finding;
+  const rival = overlappingWrite(finding.trail.differences.history, finding.suspect);
+  return rival === undefined ? finding : { ...finding, kind: 'concurrent', rival };
 }
 
 /** What took the write from the system as a whole. */
@@ -96,7 +108,15 @@ function lackingLeader({ trail, leaders, path, exposure, at }: Facts): Mechanism
   if (election === undefined) return undefined;
   return former === undefined || election.fromMs > differences.msAt(sent)
     ? { kind: 'failover', election }
-    : { kind: 'former-leader-write', election, node: former.node };
+    : twoLeaders('former-leader-write', former, election);
+}
+
+function twoLeaders(
+  kind: 'former-leader-write' | 'former-leader-read',
+  { node, term }: NodeSpan,
+  election: NodeSpan,
+): Mechanism {
+  return { kind: term !== undefined && term === election.term ? 'shared-term' : kind, election, node };
 }
 
 /** Why the nodes that answered the read did not show a write that still existed. */
@@ -104,8 +124,9 @@ function badRead(facts: Facts): Mechanism | undefined {
   const { trail, leaders, path, at } = facts;
   if (path?.sources === undefined) return undefined;
   const [source, ...others] = path.sources;
-  const election = others.length === 0 ? leaders.successorOf(source!, at) : undefined;
-  if (election !== undefined) return { kind: 'former-leader-read', election, node: source! };
+  const own = others.length === 0 ? leaders.at(at).find(({ node }) => node === source) : undefined;
+  const election = own && leaders.successorOf(own, at);
+  if (election !== undefined) return twoLeaders('former-leader-read', own!, election);
   const node = path.sources.find((each) => isHeld(trail.holding(each, at)));
   if (node === undefined) {
     const crashed = path.sources.find((each) => [trail.holding(each, at)].filter(isLoss).some(isByCrash));

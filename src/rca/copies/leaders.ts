@@ -33,10 +33,9 @@ export class Leaders {
     );
   }
 
-  /** The term that had superseded the node's own at this moment, although the node still acted as leader. */
-  successorOf(node: string, moment: number): NodeSpan | undefined {
-    const own = this.at(moment).find((term) => term.node === node);
-    return own && this.begunBy(moment).findLast((term) => term.node !== node && term.fromMs > own.fromMs);
+  /** The term of another node that had superseded this one by that moment. */
+  successorOf({ node, fromMs }: NodeSpan, moment: number): NodeSpan | undefined {
+    return this.begunBy(moment).findLast((term) => term.node !== node && term.fromMs > fromMs);
   }
 }
 

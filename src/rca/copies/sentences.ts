@@ -8,16 +8,15 @@ import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 
 /** The clauses of a longer sentence become sentences of their own. */
 const SENTENCE_CHARS_MAX = 200;
-const NOT_APPLIED =
-  'another write may have replaced it, or the node may have discarded it or lacked its commit';
+const LOST_UPDATE_ADVICE =
+  'the cause is not confirmed; check whether both writes read the old value before either one stored its result';
 
 export function findingSentences(
   finding: KnownFinding,
   faults: readonly FaultRecord[],
   siteOf: SiteOf,
 ): string[] {
-  const [opening, ...others] = clausesOf(finding, new Clauses(finding, faults, siteOf));
-  return [[headlineOf(finding)], [opening!.join('')], ...others]
+  return [[headlineOf(finding)], ...clausesOf(finding, new Clauses(finding, faults, siteOf))]
     .filter((clauses) => clauses.length > 0)
     .flatMap((clauses) => (clauses.join('; ').length > SENTENCE_CHARS_MAX ? clauses : clauses.join('; ')))
     .map((text) => sentence(text, finding.trail.nodes));
@@ -35,6 +34,8 @@ function headlineOf(finding: KnownFinding): string {
       return `The former leader ${finding.node} accepted a write that its successor lacked`;
     case 'former-leader-read':
       return `The former leader ${finding.node} served a read`;
+    case 'shared-term':
+      return `${finding.node} and ${finding.election.node} were both elected leader for term ${finding.election.term}`;
     case 'stale':
       return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
     case 'unreplicated':
@@ -46,7 +47,9 @@ function headlineOf(finding: KnownFinding): string {
     case 'applied-late':
       return `${finding.node} served a read before it had applied a write that it had received`;
     case 'not-applied':
-      return `The cause is not known: ${finding.node} had received a write, but served a read without it`;
+      return `${finding.node} had received a write, but served a read without it; the reason is not known`;
+    case 'concurrent':
+      return 'Of two concurrent writes, only one shows in the result, as in a lost update';
     case 'rejected':
       return 'A write took effect although it was reported as failed';
     case 'repeated':
@@ -62,7 +65,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     .map((node) => [node, trail.holding(node, at)] as const)
     .filter((entry): entry is [string, Loss] => isLoss(entry[1]));
   const losses = say.losses(lost);
-  const spread = [say.exposure(), say.spread(lost.some(([, loss]) => isByCrash(loss)))];
+  const spread = [say.exposure() + say.spread(lost.some(([, loss]) => isByCrash(loss)))];
   const election = recentElection(finding);
   const elected = election === undefined ? [] : [say.election(election)];
   const missed = [...elected, ...say.read(election)];
@@ -87,6 +90,12 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const absence = isHeld(trail.holding(finding.node, at)) ? [] : say.state(finding.node);
       return [[say.exposure()], [rivalry, ...absence], say.read()];
     }
+    case 'shared-term':
+      return [
+        [`${say.election(finding.election)}, when ${finding.node} already led that term`],
+        spread,
+        say.read(),
+      ];
     case 'forgotten':
     case 'stale':
       return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
@@ -108,9 +117,12 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const received = trail.memoryOf(node)[0]?.from ?? at;
       const downtime = trail.downtimesOf(node).find(({ from, until }) => from > received && until < at);
       const state = [...say.state(node), ...(downtime ? [say.restart(node, downtime)] : [])];
-      const doubt = finding.kind === 'not-applied' ? [NOT_APPLIED] : [];
-      return [[say.exposure()], [...state, ...missed], [...say.laterRead(), ...doubt]];
+      const doubt = finding.kind === 'not-applied' ? possibleReasons(node) : [];
+      return [[say.exposure()], [...state, ...missed], say.laterRead(), doubt];
     }
+    // The node that stored both writes may be innocent, so the sentences do not dwell on its copies.
+    case 'concurrent':
+      return [[say.exposure()], [say.rival(finding.rival)], [LOST_UPDATE_ADVICE], say.laterRead()];
     case 'rejected':
       return [spread, [...elected, ...say.read(election)]];
     case 'repeated': {
@@ -122,6 +134,10 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       return [[say.exposure()], [first!, ...restarted, say.sending(origin, 'it', trail), second!]];
     }
   }
+}
+
+function possibleReasons(node: string): string[] {
+  return [`another write may have replaced it on ${node}, or ${node} may never have applied it`];
 }
 
 /** The last election since the write, if its winner was a source of the read. */
