@@ -552,6 +552,13 @@ it('quotes a rare log line, but none of a kind that preceded the fault', () => {
   );
 });
 
+it('quotes no line that a node logs after each of its restarts', () => {
+  const outages = [500, 700].map((fromMs) => ({ node: 'n2', fromMs, untilMs: fromMs + 50 }));
+  const textFor = (logs) => conclusionText(staleRead([kill(500)], { logs, outages }));
+  expect(textFor([line('n2', 560, 'log loaded'), line('n2', 760, 'log loaded')])).not.toContain('logged');
+  expect(textFor([line('n2', 760, 'log damaged')])).toContain('n2 logged "log damaged"');
+});
+
 it("quotes a program's line that mentions faultline, but no line of faultline", () => {
   const textFor = (text) => conclusionText(staleRead([kill(500)], { logs: [line('n2', 800, text)] }));
   expect(textFor('database faultline is corrupt')).toContain('logged');

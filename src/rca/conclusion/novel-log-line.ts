@@ -52,7 +52,8 @@ export function novelLogLine(
       msOf(lines[0]!) > sinceMs &&
       !unshrunkLines.some((line) => msOf(line) < (unshrunk!.faults[0]?.atMs ?? 0)) &&
       !accompanies(lines, successes) &&
-      !accompanies(unshrunkLines, originalSuccesses)
+      !accompanies(unshrunkLines, originalSuccesses) &&
+      (wantsSymptom || !(followsRestarts(lines, input) || followsRestarts(unshrunkLines, unshrunk)))
     );
   };
   // The message of a crash already has the program's last words.
@@ -119,6 +120,19 @@ function accompanies(lines: readonly LogLine[], functions: readonly (readonly Pe
   const hasLine = ([fromMs, untilMs]: Period): boolean =>
     lines.some((line) => msOf(line) >= fromMs && msOf(line) <= untilMs);
   return functions.some((periods) => 2 * periods.filter(hasLine).length > Math.max(periods.length, 2));
+}
+
+/** Whether a node has logged such a line after most of its restarts, of which it had several. */
+function followsRestarts(lines: readonly LogLine[], run: LoggedRun | undefined): boolean {
+  return [...new Set(lines.map(({ node }) => node))].some((node) => {
+    const outages = (run?.outages ?? []).filter((each) => each.node === node);
+    const lives = outages.flatMap(({ fromMs, untilMs }, i): Period[] =>
+      untilMs === null ? [] : [[fromMs, outages[i + 1]?.fromMs ?? Infinity]],
+    );
+    const hasLine = ([fromMs, untilMs]: Period): boolean =>
+      lines.some((line) => line.node === node && msOf(line) > fromMs && msOf(line) <= untilMs);
+    return 2 * lives.filter(hasLine).length > Math.max(lives.length, 2);
+  });
 }
 
 function lastDownMs({ outages = [] }: LoggedRun, node: string, beforeMs: number): number {

@@ -104,6 +104,8 @@ function accepted(run: Recording, found: Diagnosis, subjects: readonly Request[]
 }
 
 function withLogLine(found: Diagnosis, run: Recording, input: MechanismInput): Diagnosis {
+  // The simulated disk has shown what was lost and why, and the node's later lines only describe its restart.
+  if (found.stage === 'durable' && found.events.some(({ kind }) => kind === 'loss')) return found;
   const { main, events } = found;
   const scope = scopeOf(input);
   const shown = events.flatMap(({ faults = [] }) => faults).map((index) => run.faults[index]!);
