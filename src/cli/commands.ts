@@ -384,7 +384,7 @@ const open: CommandSpec = {
   groups: { 'Open:': { ...MODULE_OPTION, ...RUNS_OPTION }, 'General:': GENERAL_OPTIONS },
   epilogue: `Examples:
   faultline open
-      the report of the latest run, which is rendered first if it is missing
+      the report of the latest run, or the page of a suite that has ended since then
   faultline open night
       the page of the suite that was run with --out night
 

@@ -1,5 +1,5 @@
 /** `open` and `report --open` with a fake opener, which is the only program in the PATH. */
-import { chmodSync, existsSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { chmodSync, existsSync, realpathSync, rmSync, symlinkSync, utimesSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { InProcessUser } from './in-process.ts';
@@ -42,6 +42,10 @@ it('opens the page of a suite, by its directory or its path', async () => {
     expect(await user.runJson(`open ${name}`)).toMatchObject({
       page: expect.stringMatching(/night.index\.html$/),
     });
+  expect((await user.runJson(`open --runs ${RUNS}`)).page).toMatch(/night.index\.html$/);
+  // Without an argument, a later run takes the place of the suite.
+  utimesSync(path.join(user.dir, 'night/index.html'), 1, 1);
+  expect(await user.runJson(`open --runs ${RUNS}`)).toMatchObject({ report });
 });
 
 it('prints the path and the reason if the opener fails', async () => {
