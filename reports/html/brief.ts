@@ -5,6 +5,7 @@
 import { type History, isRecord, type LogLine, NS_PER_MS, parseLogEvent } from '../../src/index.ts';
 import { clip, momentText, plural, valueText } from './format.ts';
 import { responseOf } from './operations.ts';
+import { structuredLine } from './views/log-fields.ts';
 
 /** A caption of the swimlanes has two lines of 40 characters, which break between words. */
 const CAPTION_CHARS_MAX = 68;
@@ -61,10 +62,11 @@ export function briefLogText(lines: readonly LogLine[]): string {
 }
 
 function eventText(line: string): string {
-  // The JSON line of another program has no name, so it gets one to be parsed.
-  const own = parseLogEvent(line);
-  const { name, fields = {} } = own ?? parseLogEvent(`json ${line}`) ?? {};
-  if (Object.keys(fields).length === 0)
-    return own?.wallMs === undefined ? clip(line, LOG_CHARS_MAX) : own.name;
-  return `${own === undefined ? '' : `${name}  `}${briefText(fields, LOG_CHARS_MAX)}`;
+  const event = structuredLine(line);
+  if (event === null) return clip(line, LOG_CHARS_MAX);
+  // The line already begins with the time of the run, so the node's wall clock is left out.
+  const isTimed = parseLogEvent(line)?.wallMs !== undefined;
+  const fields = Object.entries(event.fields).filter(([name]) => !isTimed || name !== 't');
+  const text = fields.length === 0 ? '' : briefText(Object.fromEntries(fields), LOG_CHARS_MAX);
+  return [event.name, text].filter(Boolean).join('  ');
 }

@@ -19,7 +19,7 @@ const LINE_CHARS_MAX = 20_000;
 
 /** Null for free text. The result is cut to about `charsMax` characters, and an ellipsis marks each cut. */
 export function logFields(text: string, charsMax: number): LogFields | null {
-  const event = text.length > LINE_CHARS_MAX ? null : structured(text.trimEnd());
+  const event = structuredLine(text);
   if (event === null) return null;
   const name = clip(event.name, KEY_CHARS_MAX);
   const fields: [string, string][] = [];
@@ -34,7 +34,10 @@ export function logFields(text: string, charsMax: number): LogFields | null {
   return { name, fields };
 }
 
-function structured(text: string): { name: string; fields: object } | null {
+/** Null if the line has no fields. The name is empty for the JSON line of another program. */
+export function structuredLine(line: string): { name: string; fields: object } | null {
+  if (line.length > LINE_CHARS_MAX) return null;
+  const text = line.trimEnd();
   const start = text.indexOf('{');
   const fields = start < 0 || !text.endsWith('}') ? null : parsedExactly(text.slice(start));
   if (fields === null) return null;
