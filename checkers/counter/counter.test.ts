@@ -60,6 +60,7 @@ describe('counter', () => {
           subject: "the result of process 2's read (op 6)",
           expected: { kind: 'range', max: 8, min: 8 },
           observed: { kind: 'value', value: 3 },
+          reason: 'the total of the adds that were acknowledged before the read',
         },
         ops: [2, 6],
         rulesOut: ['linearizable'],

@@ -31,6 +31,8 @@ interface Add {
 /** Maximum adds listed in a witness; thousands may contribute. */
 const LISTED_MAX = 100;
 const NAMED_MAX = 6;
+const EXACT_REASON = 'the total of the adds that were acknowledged before the read';
+const RANGE_REASON = `${EXACT_REASON}, plus any that were concurrent or had an unknown outcome`;
 
 export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const { history, index, read, bounds, isLow } = wrong;
@@ -46,11 +48,14 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
     message:
       `${keyPrefix(key)}${describeOp(history, index)} returned ${resultOf(history, index)}, ` +
       `but the adds until then put the counter at ${limit} or ${isLow ? 'more' : 'less'}`,
-    mismatch: wrongValue(
-      resultSubject(history, index),
-      { kind: 'range', min: bounds.low, max: bounds.high },
-      read,
-    ),
+    mismatch: {
+      ...wrongValue(
+        resultSubject(history, index),
+        { kind: 'range', min: bounds.low, max: bounds.high },
+        read,
+      ),
+      reason: bounds.low === bounds.high ? EXACT_REASON : RANGE_REASON,
+    },
     steps: [
       ...stepsOf(wrong, { certain, needed: isLow && needed.length > 0 ? needed : certain, possible }),
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${resultOf(history, index)}.`,

@@ -52,6 +52,20 @@ it.each<[Line, object]>([
     subject: "the state that process 1's cas (op 2) found for key 7",
     expected: { kind: 'value', value: 2 },
     observed,
+    reason: 'op 0 sets 2',
+    ops: [0],
+  });
+});
+
+it('names the update behind each expected value, although the witness needs only one', () => {
+  const history: Line[] = [
+    [0, 'write 1', 0, 5],
+    [1, 'write 2', 8, 20],
+    [2, 'read null', 10, 15],
+  ];
+  expect(mismatchIn(history)).toMatchObject({
+    reason: 'op 0 sets 1, op 2 sets 2; any of these may be the latest',
+    ops: [0, 2],
   });
 });
 

@@ -19,6 +19,8 @@ import { prefixOf } from './witness.ts';
 /** The budget of all trials for one anomaly. The verdict does not depend on them. */
 const STEPS_MAX = 200_000;
 const STATES_MAX = 32;
+/** The picture has room for this many updates beside the witness. */
+const SOURCES_MAX = 3;
 
 /** `op` is the invocation of the call that cannot be linearized. */
 export function mismatchOf(history: History, part: Part, op: number): Mismatch {
@@ -49,7 +51,31 @@ export function mismatchOf(history: History, part: Part, op: number): Mismatch {
     expected: allowed === undefined ? weaker : statesSide(semantics, allowed),
     observed:
       needs === ILLEGAL ? textSide(`not ${semantics.stateText(denies)}`) : statesSide(semantics, [needs]),
+    ...(allowed && sourcesOf(part, last, allowed)),
   };
+}
+
+/** The witness omits the updates that its proof does not need, so it may lack those that set these states. */
+function sourcesOf(
+  { semantics, calls }: Part,
+  last: Call,
+  states: readonly number[],
+): Pick<Mismatch, 'reason' | 'ops'> {
+  const updates = lastUpdates(semantics, prefixOf({ semantics, calls, last }), last);
+  const sources = states.flatMap(
+    (state) => updates.findLast(({ cls }) => semantics.setsOf(cls) === state) ?? [],
+  );
+  if (sources.length === 0) return {};
+  const named = sources.slice(0, SOURCES_MAX);
+  const clauses = [
+    ...(sources.length < states.length
+      ? [`${semantics.stateText(semantics.init)} is the initial state`]
+      : []),
+    ...named.map(({ cls, call }) => `op ${call} sets ${semantics.stateText(semantics.setsOf(cls))}`),
+    ...(sources.length > named.length ? ['further updates set the others'] : []),
+  ];
+  const order = states.length > 1 ? '; any of these may be the latest' : '';
+  return { reason: clauses.join(', ') + order, ops: named.map(({ call }) => call) };
 }
 
 /** Some models describe their states in words, such as `held by process 3`. */
@@ -88,12 +114,15 @@ function allowedStates({ semantics, calls }: Part, last: Call): number[] | undef
   return allowed.length === 0 || allowed.length > STATES_MAX || isExplained ? undefined : allowed;
 }
 
-/** The states of the updates that no other update must have overwritten before the last call began. */
 function candidateStates(semantics: Semantics, prefix: readonly Call[], last: Call): number[] {
+  const updates = lastUpdates(semantics, prefix, last);
+  const initial = updates.some(({ ret }) => ret < last.call) ? [] : [semantics.init];
+  return [...new Set([...initial, ...updates.map(({ cls }) => semantics.setsOf(cls))])];
+}
+
+/** The updates that no other update must have overwritten before the last call began. */
+function lastUpdates(semantics: Semantics, prefix: readonly Call[], last: Call): Call[] {
   const updates = prefix.filter((call) => call !== last && semantics.setsOf(call.cls) !== ILLEGAL);
   const latest = updates.findLast(({ ret }) => ret < last.call);
-  const states = updates
-    .filter(({ ret }) => ret > (latest?.call ?? -1))
-    .map(({ cls }) => semantics.setsOf(cls));
-  return [...new Set(latest === undefined ? [semantics.init, ...states] : states)];
+  return updates.filter(({ ret }) => ret > (latest?.call ?? -1));
 }

@@ -50,7 +50,7 @@ export async function expectFirstScreen(run: ReportInput): Promise<Sides> {
     visible(`.swimlanes [data-op="${op}"]`).length > 0 ||
     new RegExp(`\\bop ${op}\\b`).test(textOf('.picture'));
   expect(
-    anomaly.ops.filter((op) => !isDrawn(op)),
+    [...anomaly.ops, ...(anomaly.mismatch?.ops ?? [])].filter((op) => !isDrawn(op)),
     'operations without a picture',
   ).toEqual([]);
   return shown;

@@ -153,6 +153,11 @@ function checkLinearization(
     const state = boxesOf(drawing).find(
       (each) => each.kind === 'state' && each.bar.x <= x && x < endOf(each),
     );
+    // A picture that names the expected values must not show the states of the witness beside them.
+    if (/^impossible: (not an )?expected/.test(box.note)) {
+      check(points.length === 1 && state === undefined, 'it shows states beside the expected values');
+      continue;
+    }
     check(
       (isImpossible ? box.note : state!.tooltip).startsWith(rows[i]![2]!.text),
       `the state after ${box.text}`,

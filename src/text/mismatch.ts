@@ -15,7 +15,7 @@ export function mismatchLines(
     parts.map(({ text, isDifferent }) => (isDifferent ? paint.in(text, colour) : text)).join('');
   return [
     `${view.subject}:`,
-    `  expected  ${painted(view.expected, 'green')}`,
+    `  expected  ${painted(view.expected, 'green')}${view.reason === undefined ? '' : ` (${view.reason})`}`,
     `  observed  ${painted(view.observed, 'red')}`,
   ].map((line) => indent + line);
 }

@@ -12,6 +12,7 @@ export interface MismatchView {
   readonly subject: string;
   readonly expected: readonly MismatchPart[];
   readonly observed: readonly MismatchPart[];
+  readonly reason: string | undefined;
 }
 
 const TEXT_CHARS_MAX = 240;
@@ -24,9 +25,9 @@ export function mismatchView(mismatch: Mismatch | undefined): MismatchView | und
   if (!isRecord(mismatch) || !isRecord(mismatch.expected) || !isRecord(mismatch.observed)) return undefined;
   const expected = partsOf(mismatch.expected, mismatch.observed);
   const observed = partsOf(mismatch.observed, mismatch.expected);
-  return (
-    expected && observed && { subject: clipped(String(mismatch.subject), TEXT_CHARS_MAX), expected, observed }
-  );
+  const subject = clipped(String(mismatch.subject), TEXT_CHARS_MAX);
+  const reason = typeof mismatch.reason === 'string' ? clipped(mismatch.reason, TEXT_CHARS_MAX) : undefined;
+  return expected && observed && { subject, expected, observed, reason };
 }
 
 function partsOf(side: MismatchSide, other: MismatchSide): MismatchPart[] | undefined {

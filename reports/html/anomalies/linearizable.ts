@@ -2,9 +2,9 @@
  * Linearizability violations: the longest valid linearization, the state after each of its operations, and
  * why no operation can extend it.
  */
-import type { Anomaly, History } from '../../../src/index.ts';
+import type { Anomaly, History, MismatchSide } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { opText, plural } from '../format.ts';
+import { opText, plural, valueText } from '../format.ts';
 import { presenceText, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 import { MARKS_MAX, type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
@@ -78,14 +78,20 @@ function headlineOf({ shape, fate, model, last, unable }: Detail, history: Histo
 /** The end of the longest valid linearization, and the operation that cannot follow it. */
 function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
   const { linearized, last, state, source, note } = detail;
+  const sources = anomaly.mismatch?.ops ?? [];
+  const expected = anomaly.mismatch?.expected;
+  // A witness may omit updates. Its states then contradict the expected values, which are the true ones.
+  const hasOtherStates = expected?.kind === 'one-of' || sources.some((op) => !anomaly.ops.includes(op));
   // The operations that the message may name need room too, so the order gives way to them.
   const named = [
     last,
     ...(source ? [source.op] : []),
     ...anomaly.ops.filter((op) => op !== last).slice(-NAMED_MAX),
+    ...sources,
   ];
-  let order = linearized.slice(2 - MARKS_MAX);
-  while (new Set([...named, ...order.map(({ op }) => op)]).size > MARKS_MAX) order = order.slice(1);
+  let order = hasOtherStates ? [] : linearized.slice(2 - MARKS_MAX);
+  while (order.length > 0 && new Set([...named, ...order.map(({ op }) => op)]).size > MARKS_MAX)
+    order = order.slice(1);
   const ranked = [...named, ...order.map(({ op }) => op), ...anomaly.ops.toReversed()];
   const { ops, omittedCount } = mostRelevant(ranked);
   const marks = ops.map((op): Mark => {
@@ -94,13 +100,14 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
         op,
         tone: 'wrong',
         text: differenceText(history, op, detail.differingElement),
-        note: `impossible: the state is ${state}`,
+        note: hasOtherStates
+          ? `impossible: ${expectationText(expected)}`
+          : `impossible: the state is ${state}`,
       };
+    if (hasOtherStates && sources.includes(op)) return { op, note: `op ${op}, sets an expected value` };
     return { op, note: history.nodeOf(op) === undefined ? undefined : `process ${history.processAt(op)}` };
   });
-  const legend =
-    'A dot marks where an operation takes effect in the longest valid order of the witness. ' +
-    'The witness leaves out the updates that its proof does not need.';
+  const legend = 'A dot marks where an operation takes effect in the longest valid order of the witness.';
   return {
     title: 'The operations, and the result that no order of them explains',
     marks,
@@ -108,6 +115,12 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
     linearization: { order, impossible: last },
     notes: order.length === 0 ? [] : [legend, ...(note === undefined ? [] : [note])],
   };
+}
+
+function expectationText(side: MismatchSide | undefined): string {
+  const values = side?.kind === 'one-of' ? side.values : side?.kind === 'value' ? [side.value] : [];
+  if (values.length === 0 || values.length > ELEMENTS_MAX) return 'not an expected state';
+  return `expected ${values.map((value) => valueText(value)).join(' or ')}`;
 }
 
 /** For a read of a long list: an element in which the list differs from the state, as in `read → lacks 7`. */

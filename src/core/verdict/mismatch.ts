@@ -27,4 +27,8 @@ export interface Mismatch {
   readonly subject: string;
   readonly expected: MismatchSide;
   readonly observed: MismatchSide;
+  /** Where the expected side comes from, as a clause: `2 was set by op 4, and 9 by op 7`. */
+  readonly reason?: string;
+  /** The invocations that the reason names. They need not belong to the witness. */
+  readonly ops?: readonly number[];
 }
