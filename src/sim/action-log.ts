@@ -11,6 +11,7 @@ import type { SimEvent } from './event-queue.ts';
 import type { Inode } from './inode.ts';
 import { clientProcessOf, OperationTracker } from './operation-tracker.ts';
 import type { Machine } from './process.ts';
+import { RenamedFiles } from './renamed-files.ts';
 
 /** The stack of a runtime's running program; undefined if none of its programs is running. */
 export type StackSource = () => CallStack | undefined;
@@ -20,6 +21,7 @@ type Listener = (action: ProgramAction) => void;
 export class ActionLog {
   readonly stackSources: StackSource[] = [];
   readonly operations: OperationTracker;
+  readonly renamedFiles = new RenamedFiles();
   readonly #clock: { readonly nowNs: number };
   #listener: Listener;
   readonly #ids = new WeakMap<object, number>();
@@ -137,6 +139,7 @@ export class ActionLog {
     const directories = () => new Map(storage?.directories());
     const [before, oldDirectories] = [snapshot(), directories()];
     return () => {
+      this.renamedFiles.forget(storage?.files().map(([, inode]) => inode) ?? []);
       const [after, newDirectories] = [snapshot(), directories()];
       const reverted = [...oldDirectories.keys(), ...newDirectories.keys()]
         .filter((path) => oldDirectories.get(path) !== newDirectories.get(path))

@@ -220,6 +220,7 @@ export class PathCalls {
       vfs.tree.notify(from.entry, 'move-self', null, from.entry);
       if (to.entry !== undefined) vfs.unlinked(to.entry);
       vfs.record('rename', from.path, to.path);
+      vfs.task.world.actions?.renamedFiles.add(from.entry, from.path, to.path);
     });
   }
 

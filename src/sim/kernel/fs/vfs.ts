@@ -216,7 +216,7 @@ export class Vfs {
     actions.add(this.task.process.machine.id, {
       kind: 'file',
       call,
-      paths: paths.map((path) => this.label(path)),
+      paths: paths.map((path) => this.label(entry ? actions.renamedFiles.presentPath(entry, path) : path)),
       ...(entry instanceof Inode && actions.fileFields(entry)),
       ...details,
     });
