@@ -9,13 +9,14 @@ import { causeOfStored, precedesFaults } from '../../engine/explain/original-run
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
 import { searchSimulator, simulatorSupport } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
+import { settledLoss } from '../../engine/explain/unsettled-loss.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
 import { suggestedDeployment } from '../../engine/transfer/needs.ts';
 import { readExplainedRun } from '../../store/explained-run.ts';
 import { removeSearchProgress } from '../../store/search-progress.ts';
-import { readRun } from '../../store/stored-run.ts';
+import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import {
   causeLines,
   commandLine,
@@ -52,6 +53,9 @@ const RECORDING_NOTICE =
 const EARLIER_NOTICE = 'There was no time for a new conclusion. An earlier `explain` stored this one:';
 const FAULTLESS_NOTICE =
   'This simulated failure needs a fault, but the real one came before any fault, so its trigger was another.';
+const LOSS_NOTICE =
+  'The real run ended too early to show whether data was lost. The simulated run went on, and did lose data; ' +
+  'the following explains that loss.';
 const NO_SEARCH: SimulatorSearch = {
   failures: [],
   seeds: 0,
@@ -181,7 +185,10 @@ async function explainReal(
   });
   const closest = closestRun(search);
   if (closest !== undefined) {
-    const simulated = simulatedRequest(request, closest.run, closest.failure);
+    const twin = readRun(closest.run);
+    const loss = request.anomaly === undefined ? settledLoss(stored, twin) : undefined;
+    if (loss !== undefined) terminal.print(paragraph([LOSS_NOTICE]));
+    const simulated = simulatedRequest(request, twin, loss ?? closest.failure);
     const rest = { ...simulated, budgetMs: budget.leftMs, spentMs: 0 };
     const explained = await explainSimulated(rest, session).catch((thrown: unknown) => {
       // The code has changed since the search, so its results no longer hold.
@@ -191,8 +198,8 @@ async function explainReal(
     const { conclusion, copies: simulatedCopies } = explained.cause;
     const { shrinking } = explained;
     const needsFault = shrinking?.isMinimal && sizeOf(shrinking.smallest, shrinking.pairs).faults > 0;
-    const difference = needsFault && precedesFaults(stored, failure) ? [FAULTLESS_NOTICE] : [];
-    const simulatedConclusion = [...conclusion, ...difference];
+    const difference = needsFault && !loss && precedesFaults(stored, failure) ? [FAULTLESS_NOTICE] : [];
+    const simulatedConclusion = [...(loss ? [LOSS_NOTICE] : []), ...conclusion, ...difference];
     terminal.print(paragraph(difference));
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(closest.run));
     const added =
@@ -254,8 +261,7 @@ async function explainReal(
 }
 
 /** The request names the anomaly only if the simulated run has a more severe one. */
-function simulatedRequest(request: ShrinkRequest, dir: string, failure: Failure): ShrinkRequest {
-  const stored = readRun(dir);
+function simulatedRequest(request: ShrinkRequest, stored: StoredRun, failure: Failure): ShrinkRequest {
   return { ...request, stored, anomaly: isSameType(failureOf(stored), failure) ? undefined : failure.type };
 }
 
