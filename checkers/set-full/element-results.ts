@@ -1,6 +1,6 @@
 /** Computes each element's stable or lost latency, and explains its anomalies. */
 import { type Anomaly, type AnomalyEdge, type History, NONE } from '../../src/index.ts';
-import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { completionsOf, inOrder, keyPrefix, onNode, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
 import { lacking, resultSize, resultSubject } from '../lib/mismatch.ts';
 import { msOf } from '../lib/wording.ts';
@@ -53,7 +53,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const missing = `${describer.missingFrom('a read')}, before that read began`;
   const ending =
     again === NONE
-      ? [`${shown}, so the element still existed on the node of that read.`]
+      ? [`${shown}, so the element still existed${onNode(history, present)}.`]
       : [
           `Operation ${again}, which began at ${describer.at(again)}, added it again.`,
           `${shown}, but that add accounts for it, so the element may have been lost and not merely late.`,

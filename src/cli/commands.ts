@@ -379,7 +379,7 @@ It exits with 0 once the report is written, whatever the verdict. "faultline che
 const open: CommandSpec = {
   name: 'open',
   isOptional: true,
-  positionals: { run: `${RUN_DOC} (default: latest)` },
+  positionals: { run: `${RUN_DOC}, or the directory of a suite (default: the latest of them)` },
   summary: 'Open the report of a stored run in the browser',
   groups: { 'Open:': { ...MODULE_OPTION, ...RUNS_OPTION }, 'General:': GENERAL_OPTIONS },
   epilogue: `Examples:

@@ -182,7 +182,11 @@ export async function withShrunk<T>(
     // The checker of an outage waits for the recovery period by itself.
     const mayRecover = proof.leads?.outage === undefined && (await mayBeLate(original, catalog));
     const trial = first?.trial ?? null;
-    const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
+    // A run with short waits is dropped if there is no time to confirm it with the full ones.
+    const onSmaller = (best: Reproduction) =>
+      tracker.smaller(
+        sizeText(sizeOf(best, pairs)) + (hasShortWaits(best, original) ? ' (unconfirmed)' : ''),
+      );
     if (first?.trial.fails) onSmaller(first.reproduction);
     const areReplaysSlow = trial?.nativeFiles !== undefined;
     const store = (best: Reproduction): Shrinking => {

@@ -211,12 +211,12 @@ describe('a read that misses a write', () => {
     const others = [1, 2, 3, 4, 5, 6, 7, 8].map((value) => op(1 + value / 10, 0, 'add', value));
     const ops = [...others, op(2, 0, 'add', 9), op(2.5, 2, 'read')];
     const { text } = await explained('skips-9,offsets', ops, { workload: 'set', replaysMax: 4 });
-    expect(text).toContain('No node had sent it to db-3');
+    expect(text).toContain('No node had sent the write to db-3');
   });
 
   it('names the node that got the write after its acknowledgement', async () => {
     const { text } = await explained('skips-last', [op(2, 0, 'write', 4711), op(2.5, 2, 'read')]);
-    expect(text).toContain('db-2 received it later, but no node had sent it to db-3');
+    expect(text).toContain('db-2 received the write later, but no node had sent it to db-3');
   });
 
   it('tells a write that is never replicated from one that a fault holds up', async () => {

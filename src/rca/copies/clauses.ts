@@ -173,8 +173,9 @@ export class Clauses {
       const firstHolders = trail.holders(sent);
       const obstacle = this.#obstacle(node, firstHolders, invoked, sent);
       const later = trail.holders(at).filter((each) => !firstHolders.includes(each));
-      const spread = later.length === 0 ? '' : `${nodesText(later, trail.nodes)} received it later, but `;
-      return `${spread}no node had sent it to ${node}${obstacle && ` (the write came ${obstacle})`}`;
+      const spread =
+        later.length === 0 ? '' : `${nodesText(later, trail.nodes)} received the write later, but `;
+      return `${spread}no node had sent ${spread ? 'it' : 'the write'} to ${node}${obstacle && ` (the write came ${obstacle})`}`;
     }
     const { from, sent } = attempt;
     const obstacle = this.#obstacle(node, [from], sent, sent);

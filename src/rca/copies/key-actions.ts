@@ -2,7 +2,10 @@
 import type { Evidence, StepReference } from '../steps/key-steps.ts';
 import { withoutNativeReads } from '../steps/native.ts';
 import type { KnownFinding } from './finding.ts';
-import { isLoss } from './trail.ts';
+import { isLoss, type Trail } from './trail.ts';
+
+/** A read and a write of the same data are usually among this many calls. */
+const CALLS_MAX = 3;
 
 export function keyActionsOf(finding: KnownFinding): Evidence {
   const { trail, exposure, suspect, at } = finding;
@@ -25,11 +28,27 @@ export function keyActionsOf(finding: KnownFinding): Evidence {
     moments
       .map((moment) => (moment === undefined ? -1 : shown.indexOf(differences.actions[moment]!)))
       .flatMap((index) => (index < 0 ? [] : { at: index, resource: '' }));
-  const rivalStart = finding.kind === 'concurrent' ? differences.invokedAt(finding.rival) : undefined;
+  if (finding.kind === 'concurrent') {
+    const calls = [suspect.op, finding.rival].flatMap((op) => callsOf(trail, op));
+    const cited = references([...results, differences.invokedAt(finding.rival), ...calls]);
+    return { cited, related: [], isComplete: true };
+  }
   return {
-    cited: references([...results, ...discards, rivalStart]),
+    cited: references([...results, ...discards]),
     main: references(discards)[0],
     related: references(arrivals),
     isComplete: true,
   };
+}
+
+/** The first requests that the node which served an operation sent to other nodes while it served it. */
+function callsOf(trail: Trail, op: number): number[] {
+  const exchange = trail.exchangeOf(op);
+  if (exchange === undefined) return [];
+  const { from: node, sent: end } = exchange.response;
+  return trail.transfers
+    .filter(({ from, to, sent }) => from === node && to !== node && sent < end && trail.nodes.includes(to))
+    .map(({ sent }) => sent)
+    .filter((sent) => trail.differences.actions[sent]!.operation === op)
+    .slice(0, CALLS_MAX);
 }

@@ -137,7 +137,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
 }
 
 function possibleReasons(node: string): string[] {
-  return [`another write may have replaced it on ${node}, or ${node} may never have applied it`];
+  return [`${node} may not have applied the write yet, or may have replaced or discarded it`];
 }
 
 /** The last election since the write, if its winner was a source of the read. */

@@ -180,11 +180,13 @@ function routineTest(
   firstEntryOrder: number,
   readyOrder: number,
 ): (step: Draft) => boolean {
-  return ({ kind, order, atMs, lanes, operation, isConnect, sender, mishap }) => {
+  return ({ kind, order, atMs, lanes, operation, isConnect, sender, mishap, title }) => {
     if (atMs > untilNs / 1e6 || order < readyOrder) return true;
     const isStartup = order < firstEntryOrder && atMs < STARTUP_MS;
     if (kind === 'start' || kind === 'file') return isStartup && mishap !== 'lost';
     if (isStartup && isConnect) return true;
+    // What a node sends to itself in an unknown protocol would only be a line of bytes.
+    if (kind === 'message' && lanes[0] === lanes[1] && title === '' && !mishap) return true;
     const isWithHarness = lanes.some((lane) => !nodes.includes(lane)) || sender === 'client';
     return (kind === 'message' || kind === 'receipt') && isWithHarness && operation === undefined;
   };
