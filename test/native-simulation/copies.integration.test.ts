@@ -75,7 +75,7 @@ it('explains the loss of the simulated run if the real one ended at a stale read
   user.write('runs/latest/scenario.json', JSON.stringify({ ...scenario, on: 'docker' }));
   user.write('runs/latest/result.json', JSON.stringify({ ...result, results, wallMs: 90_000 }));
   await user.runHere('explain latest --budget 30', { jobMs: 1000 });
-  const [notice, ...conclusion] = JSON.parse(user.read('runs/latest/explanation.json')).simulatedConclusion;
-  expect(notice).toContain('The simulated run went on, and did lose data');
-  expect(conclusion.at(-1)).toContain('the final read on n1');
+  const { simulatedConclusion } = JSON.parse(user.read('runs/latest/explanation.json'));
+  expect(user.read('runs/latest/report.html')).toContain('too early to show whether data was also lost');
+  expect(simulatedConclusion.at(-1)).toContain('the final read on n1');
 });

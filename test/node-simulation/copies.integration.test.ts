@@ -135,7 +135,7 @@ describe('a write that is gone', () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), heal, op(8, 1, 'read')];
     const { text } = await explained('failover,unreplicated,resyncs', ops);
     expect(text).toContain(
-      'db-2 became the leader by T.\ndb-1 dropped it by truncating log at T, after a message from db-2,',
+      'db-2 became the leader by T.\ndb-1 dropped the write by truncating log at T, after a message from db-2,',
     );
   });
 

@@ -22,6 +22,7 @@ export function causeOf(cause: Cause) {
     simulatedReport: cause.simulatedRun === undefined ? null : reportUrlOf(cause.simulatedRun),
     originalConclusion: (cause.originalConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
     simulatedConclusion: (cause.simulatedConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
+    isSimulatedLoss: cause.isSimulatedLoss === true,
     copies: cause.copies === undefined ? null : copiesView(cause.copies),
     simulatedCopies: cause.simulatedCopies === undefined ? null : copiesView(cause.simulatedCopies),
     passingRun: cause.twin?.sentences ?? [],

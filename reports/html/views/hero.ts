@@ -75,7 +75,8 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   // The last sentence of a conclusion says what the clients saw, which a reader needs first.
   const sentences = headline === null ? [] : conclusion.map((each) => clip(each, SENTENCE_CHARS_MAX));
   const opening = (sentences.join(' ') || sentence).toLowerCase();
-  const isSuperseded = cause?.simulatedConclusion !== undefined && cause.diagnosis === undefined;
+  const isSuperseded =
+    cause?.simulatedConclusion !== undefined && cause.diagnosis === undefined && !cause.isSimulatedLoss;
   const { faults } = isOfAnotherRun ? input.explained! : result;
   const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   return {

@@ -199,12 +199,17 @@ async function explainReal(
     const { shrinking } = explained;
     const needsFault = shrinking?.isMinimal && sizeOf(shrinking.smallest, shrinking.pairs).faults > 0;
     const difference = needsFault && !loss && precedesFaults(stored, failure) ? [FAULTLESS_NOTICE] : [];
-    const simulatedConclusion = [...(loss ? [LOSS_NOTICE] : []), ...conclusion, ...difference];
+    const simulatedConclusion = [...conclusion, ...difference];
     terminal.print(paragraph(difference));
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(closest.run));
     const added =
       closest.match === 'same'
-        ? { simulatedRun, simulatedConclusion, ...(simulatedCopies && { simulatedCopies }) }
+        ? {
+            simulatedRun,
+            simulatedConclusion,
+            isSimulatedLoss: loss !== undefined,
+            ...(simulatedCopies && { simulatedCopies }),
+          }
         : { findings: [...new Set([...cause.findings, relatedFinding(closest, simulatedConclusion)])] };
     await storeCause(stored, { ...cause, ...added }, context, described);
     terminal.print(closingLines({ ...explained, report }, simulated));

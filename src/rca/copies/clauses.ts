@@ -57,11 +57,11 @@ export function writeText(history: History, { op, key, value }: Payload): string
 }
 
 /** Such as `lost it in a power failure`. */
-export function lossText(loss: Loss): string {
-  if (loss.state === 'lost') return `lost it in ${ENDS[loss.end]}`;
-  if (loss.removal === 'wipe') return 'lost it when a fault erased the disk';
+export function lossText(loss: Loss, it: string = 'it'): string {
+  if (loss.state === 'lost') return `lost ${it} in ${ENDS[loss.end]}`;
+  if (loss.removal === 'wipe') return `lost ${it} when a fault erased the disk`;
   const discard = DISCARDS[loss.removal];
-  return discard ? `dropped it by ${discard} ${loss.copy.file.path}` : `lost it in ${ENDS.power}`;
+  return discard ? `dropped ${it} by ${discard} ${loss.copy.file.path}` : `lost ${it} in ${ENDS.power}`;
 }
 
 export class Clauses {
@@ -120,7 +120,9 @@ export class Clauses {
   losses(losses: readonly (readonly [node: string, loss: Loss])[]): string[] {
     const groups = new Map<string, string[]>();
     for (const [node, loss] of losses.toSorted(([, a], [, b]) => a.at - b.at)) {
-      const text = `${lossText(loss)} at ${this.#time(loss.at)}${this.#lossDetail(node, loss)}`;
+      // After a sentence about an election, "it" would seem to mean the leadership.
+      const it = 'election' in this.#finding ? 'the write' : 'it';
+      const text = `${lossText(loss, it)} at ${this.#time(loss.at)}${this.#lossDetail(node, loss)}`;
       groups.set(text, [...(groups.get(text) ?? []), node]);
     }
     return [...groups].map(([text, nodes]) => `${nodesText(nodes, this.#trail.nodes)} ${text}`);
