@@ -8,6 +8,7 @@ import { catalogPage } from './catalog-page.ts';
 import { cliPage } from './cli-page.ts';
 import { withFaultTable } from './fault-table.ts';
 import { limitsPage } from './limits-page.ts';
+import { llmsPage } from './llms-page.ts';
 import { withRecipeTable } from './recipe-table.ts';
 import { suiteSchema } from './suite-schema.ts';
 import { targetSchema } from './target-schema.ts';
@@ -16,6 +17,7 @@ const FAULT_MODEL = 'docs/reference/fault-model.md';
 const SEARCH = 'docs/reference/search.md';
 
 export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
+  'docs/llms.txt': () => llmsPage(readPage),
   'docs/reference/api.md': () => apiPage(readPage),
   'docs/reference/catalog.md': catalogPage,
   'docs/reference/cli.md': cliPage,
