@@ -239,10 +239,17 @@ describe('a read that misses a write', () => {
   it.each([true, false])('names a concurrent write only if the run is minimal: %s', async (isMinimal) => {
     const ops = [op(2, 1, 'add', 4711), op(2, 2, 'add', 1234), op(2.5, 2, 'read')];
     const { text } = await explained('no-apply', ops, { workload: 'set', isMinimal });
-    expect(/needs another write, "add \d+" on key 0 \(op \d\), which ran on db-\d/.test(text)).toBe(
+    expect(/needs another write, "add \d+" on key 0, which process \d sent to db-\d/.test(text)).toBe(
       isMinimal,
     );
     expect(text.startsWith('Of two concurrent writes')).toBe(isMinimal);
+  });
+
+  it('does not suggest a lost update if the failure needs a fault too', async () => {
+    const restart = [fault(1, 'kill', ['db-2']), fault(1.1, 'start', ['db-2'])];
+    const ops = [...restart, op(2, 1, 'add', 4711), op(2, 2, 'add', 1234), op(2.5, 2, 'read')];
+    const { text } = await explained('no-apply', ops, { workload: 'set', isMinimal: true });
+    expect(text).toMatch(/^db-3 had received a write, but served a read without it/);
   });
 
   it('came before a restarted node had recovered its file', async () => {

@@ -10,7 +10,7 @@ import {
   repeatedReadSentences,
   supersedes,
 } from '../../rca/copies/conclusion.ts';
-import { inMinimalRun } from '../../rca/copies/finding.ts';
+import { inMinimalRunWithoutFaults } from '../../rca/copies/finding.ts';
 import { keyActionsOf } from '../../rca/copies/key-actions.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
@@ -64,7 +64,8 @@ export async function causeOfReplay(
   const unshrunk = unshrunkRun(replay);
   const diagnosis = run && diagnose(run);
   const known = isDecisive(finding, diagnosis) ? finding : undefined;
-  const decisive = known && shrunk.isMinimal ? inMinimalRun(known) : known;
+  const decisive =
+    known && shrunk.isMinimal && faults.length === 0 ? inMinimalRunWithoutFaults(known) : known;
   const keyActions = decisive && keyActionsOf(decisive);
   const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal, keyActions);
   const evidence = {

@@ -552,6 +552,12 @@ it('quotes a rare log line, but none of a kind that preceded the fault', () => {
   );
 });
 
+it('quotes no line if the failure needs no fault', () => {
+  expect(conclusionText(staleRead([], { logs: [line('n2', 1500, 'tables compacted')] }))).not.toContain(
+    'logged',
+  );
+});
+
 it('quotes no line that a node logs after each of its restarts', () => {
   const outages = [500, 700].map((fromMs) => ({ node: 'n2', fromMs, untilMs: fromMs + 50 }));
   const textFor = (logs) => conclusionText(staleRead([kill(500)], { logs, outages }));

@@ -56,6 +56,8 @@ function logFacts(
 ): LogFact[] {
   const fault = first?.kind === 'fault' ? first : undefined;
   const wantsSymptom = isOutage(input.anomaly);
+  // A line is new only in relation to a fault. Without one, any routine line would qualify.
+  if (first?.kind === 'no-fault' && !wantsSymptom) return [];
   // An outage is proved only after the last heal, but any of the faults may have started it.
   const sinceMs = Math.min(
     fault?.atMs ?? scope.fromMs,

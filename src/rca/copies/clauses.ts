@@ -272,9 +272,9 @@ export class Clauses {
 
   rival(op: number): string {
     const node = recipientOf(this.#history, op);
-    const place = node === undefined ? '' : ` on ${node}`;
-    const write = `${operationText(this.#history, op)} (op ${op})`;
-    return `the failure needs another write, ${write}, which ran${place} at the same time`;
+    const sending = `process ${this.#history.processAt(op)} sent${node === undefined ? '' : ` to ${node}`}`;
+    const write = operationText(this.#history, op);
+    return `the failure needs another write, ${write}, which ${sending} at the same time`;
   }
 
   laterRead(): string[] {

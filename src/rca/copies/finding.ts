@@ -39,7 +39,7 @@ export type Mechanism =
   | { readonly kind: 'applied-late'; readonly node: string }
   /** The read's node had received the write, and nothing shows why it did not use the write. */
   | { readonly kind: 'not-applied'; readonly node: string }
-  /** The same, and shrinking has shown that the failure needs this overlapping write. */
+  /** The same, and shrinking has shown that the failure needs this overlapping write, but no fault. */
   | { readonly kind: 'concurrent'; readonly node: string; readonly rival: number }
   /** The write was reported as failed, and a read returned it. */
   | { readonly kind: 'rejected' }
@@ -71,8 +71,11 @@ export function findingOf(
   return { ...facts, ...(mechanism ?? { kind: 'unknown' }) };
 }
 
-/** Many writes overlap by chance, but each write of a minimal run matters. */
-export function inMinimalRun(finding: KnownFinding): KnownFinding {
+/**
+ * Many writes overlap by chance, but each write of a minimal run matters. With a fault, the other write may
+ * only provide the timing that the fault needs, so nothing points to a race between the two.
+ */
+export function inMinimalRunWithoutFaults(finding: KnownFinding): KnownFinding {
   if (finding.kind !== 'not-applied') return finding;
   const rival = overlappingWrite(finding.trail.differences.history, finding.suspect);
   return rival === undefined ? finding : { ...finding, kind: 'concurrent', rival };
