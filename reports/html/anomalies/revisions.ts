@@ -153,6 +153,12 @@ function besideState(
   const keys = new Set([...last.keys(), ...given.keys()]);
   const pairs = [...keys].map((key): Pair => {
     const [was, is] = [last.get(key), given.get(key)];
+    // The state may have a write that was acknowledged only with a later revision.
+    const isUnmatched = is !== undefined && !uncertain.has(key) && is[0] > (was?.[0] ?? -1);
+    const later = isUnmatched
+      ? made.find(([at, changed, value]) => at > revision && changed === key && isSame(value, is[2]))
+      : undefined;
+    if (later !== undefined) return { made: later, given: is, wrong: 'different revision' };
     return { made: was, given: is, wrong: uncertain.has(key) ? null : discrepancyOf(was, is) };
   });
   return pairs.sort((a, b) => revisionOf(a) - revisionOf(b));
