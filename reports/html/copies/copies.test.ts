@@ -167,7 +167,7 @@ describe('the page', () => {
     const simulated = { simulatedRun: '../other', simulatedConclusion: ['So it was there.'] };
     const header = await headerOf({ ...simulated, simulatedCopies: unsynced });
     expect(header).toMatch(
-      /So it was there\. <\/p>\s*<figure class="copies">\s*<h2><span class="pill">Simulated run</,
+      /So it was there\.<\/span> <\/p>\s*<figure class="copies">\s*<h2><span class="pill">Simulated run</,
     );
   });
 
