@@ -40,7 +40,8 @@ export function mismatchOf(history: History, part: Part, op: number): Mismatch {
   }
   const isRead =
     needs !== ILLEGAL && semantics.isPure(last.cls) && sameValue(semantics.valueOf(needs), operation.output);
-  const allowed = allowedStates(part, last);
+  const prefix = prefixOf({ semantics, calls: part.calls, last });
+  const allowed = allowedStates(semantics, prefix, last);
   const weaker = textSide(
     needs === ILLEGAL
       ? 'a state that some order of the operations allows'
@@ -51,17 +52,16 @@ export function mismatchOf(history: History, part: Part, op: number): Mismatch {
     expected: allowed === undefined ? weaker : statesSide(semantics, allowed),
     observed:
       needs === ILLEGAL ? textSide(`not ${semantics.stateText(denies)}`) : statesSide(semantics, [needs]),
-    ...(allowed && sourcesOf(part, last, allowed)),
+    ...(allowed && sourcesOf(semantics, lastUpdates(semantics, prefix, last), allowed)),
   };
 }
 
 /** The witness omits the updates that its proof does not need, so it may lack those that set these states. */
 function sourcesOf(
-  { semantics, calls }: Part,
-  last: Call,
+  semantics: Semantics,
+  updates: readonly Call[],
   states: readonly number[],
 ): Pick<Mismatch, 'reason' | 'ops'> {
-  const updates = lastUpdates(semantics, prefixOf({ semantics, calls, last }), last);
   const sources = states.flatMap(
     (state) => updates.findLast(({ cls }) => semantics.setsOf(cls) === state) ?? [],
   );
@@ -89,8 +89,7 @@ function statesSide(semantics: Semantics, states: readonly number[]): MismatchSi
 }
 
 /** Undefined if the states are unknown, or if an earlier response is impossible too, so that none helps. */
-function allowedStates({ semantics, calls }: Part, last: Call): number[] | undefined {
-  const prefix = prefixOf({ semantics, calls, last });
+function allowedStates(semantics: Semantics, prefix: readonly Call[], last: Call): number[] | undefined {
   // The fast procedures of collections take the meaning of a call from its operation, which a trial keeps.
   if (semantics.model.collection !== undefined || !prefix.every(({ cls }) => semantics.hasEffect(cls)))
     return undefined;

@@ -139,8 +139,8 @@ export class ActionLog {
     const directories = () => new Map(storage?.directories());
     const [before, oldDirectories] = [snapshot(), directories()];
     return () => {
-      this.renamedFiles.forget(storage?.files().map(([, inode]) => inode) ?? []);
       const [after, newDirectories] = [snapshot(), directories()];
+      this.renamedFiles.forget([...after.values()].map(({ inode }) => inode));
       const reverted = [...oldDirectories.keys(), ...newDirectories.keys()]
         .filter((path) => oldDirectories.get(path) !== newDirectories.get(path))
         .sort();
