@@ -22,7 +22,7 @@ import type { CheckResult } from '../core/verdict/verdict.ts';
 import type { Recorder } from '../rca/copies/follow-value.ts';
 import { withoutRounds } from '../rca/fewer-rounds.ts';
 import { distinct, firstCandidates } from '../rca/first-candidates.ts';
-import { outlastedNs } from '../rca/recovery-period.ts';
+import { isMerelyLate, outlastedNs } from '../rca/recovery-period.ts';
 import { deriveShortWaits, hasShortWaits, longestRecoveryNs, type Proof } from '../rca/short-waits.ts';
 import { shrink } from '../rca/shrink.ts';
 import { isSameExit } from '../rca/trials.ts';
@@ -177,10 +177,11 @@ export async function withShrunk<T>(
     const trialMs = (leftMs - budget.leftMs) / Math.max(1, pool.runs + Number(recorded !== undefined));
     const reserveMs = share < 1 ? Math.min(factor * trialMs, shareMax * budget.leftMs) : 0;
     const search = budget.less(Math.max(reserveMs, (1 - share) * leftMs));
-    const isHurried = first !== null && hasShortWaits(first.reproduction, original);
-    pool.continueUntil(search.part(isHurried ? SHORT_WAITS_SHARE : 1).signal());
     // The checker of an outage waits for the recovery period by itself.
     const mayRecover = proof.leads?.outage === undefined && (await mayBeLate(original, catalog));
+    const recoveryNs = mayRecover ? outlastedNs(original, proof.provenNs) : 0;
+    const isHurried = first !== null && (recoveryNs > 0 || hasShortWaits(first.reproduction, original));
+    pool.continueUntil(search.part(isHurried ? SHORT_WAITS_SHARE : 1).signal());
     const trial = first?.trial ?? null;
     // A run with short waits is dropped if there is no time to confirm it with the full ones.
     const onSmaller = (best: Reproduction) =>
@@ -208,6 +209,8 @@ export async function withShrunk<T>(
     const interim = new InterimResults(stateOf(first?.reproduction ?? original), areReplaysSlow);
     const report = async (best: Reproduction): Promise<void> => {
       interim.markReported(stateOf(best));
+      // A conclusion about data that is merely late would replace the true one about the original run.
+      if (recoveryNs > 0 && ((await isMerelyLate(best, recoveryNs, pool)) || pool.isOver)) return;
       await onInterim?.(store(best), session);
       onSmaller(best);
     };
@@ -219,7 +222,7 @@ export async function withShrunk<T>(
       firstViolation: violation,
       ...plugins,
       areReplaysSlow,
-      recoveryNs: mayRecover ? outlastedNs(original, proof.provenNs) : 0,
+      recoveryNs,
       onSmaller,
       async onStep(best: Reproduction): Promise<void> {
         if (interim.isDueAfterStep(stateOf(best))) await report(best);

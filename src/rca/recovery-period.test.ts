@@ -55,6 +55,8 @@ it('cuts a long recovery period, but no operation of the witness', () => {
 
 it('requires the recovery period only of an anomaly that outlasted it', () => {
   expect([outlastedNs(ORIGINAL, 140e9), outlastedNs(ORIGINAL, 51e9)]).toEqual([130e9, 0]);
+  const withShortPeriod = { ...ORIGINAL, scenario: { ...ORIGINAL.scenario, recoveryS: 10 } };
+  expect(outlastedNs(withShortPeriod, 140e9)).toBe(130e9);
 });
 
 it('replays the recovery period once, to confirm its result', async () => {

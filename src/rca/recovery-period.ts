@@ -43,13 +43,17 @@ export function withoutRecovery(run: Reproduction, { witness }: Pick<Trial, 'wit
     .map((untilNs) => withoutPeriod(run, fromNs, untilNs - fromNs));
 }
 
-/** The recovery period, if the anomaly was proven only after it had passed; otherwise 0. */
+/**
+ * How long after the last heal the anomaly has lasted, if that is at least the recovery period; otherwise 0.
+ * A run whose faults end before its time limit has waited for longer than that period.
+ */
 export function outlastedNs({ scenario, plan }: Reproduction, provenNs: number): number {
   const ending = endingOf(plan.ops);
   if (ending === undefined || scenario.nemeses.length === 0) return 0;
   const recoveryNs = scenario.recoveryS * 1e9;
   if (provenNs < ending.healedNs + recoveryNs) return 0;
-  return Math.min(recoveryNs, ending.last.timeNs - ending.healedNs);
+  const waitedNs = Math.min(provenNs, ending.firstAlike.timeNs) - ending.healedNs;
+  return Math.max(waitedNs, Math.min(recoveryNs, ending.last.timeNs - ending.healedNs));
 }
 
 /** Postpones the final operations until `recoveryNs` after the last heal, if they come sooner. */

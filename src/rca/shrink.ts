@@ -20,7 +20,7 @@ export interface ShrinkInput extends ShrinkerInput {
    * faults: the bug is then in the violation, and the faults only carry it to a client.
    */
   readonly firstViolation?: Failure | undefined;
-  /** Called when the trials with short waits have ended. It may grant time for their confirmation. */
+  /** Called when the trials with shortened waits have ended. It may grant time for their confirmation. */
   onFullWaits?(): void;
 }
 
@@ -36,6 +36,7 @@ export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
   const { reproduction, trials, recoveryNs = 0, restarts = [] } = input;
   const shrunk = await search(input, [input.start ?? reproduction]);
   if (shrunk === null || !isSameType(shrunk.reproduction.failure, reproduction.failure)) return shrunk;
+  input.onFullWaits?.();
   const isRefuted = hasShortWaits(shrunk.reproduction, reproduction)
     ? !trials.isOver
     : recoveryNs > 0 && (await isMerelyLate(shrunk.reproduction, recoveryNs, trials));

@@ -15,6 +15,7 @@ import { checkersOf } from './checkers.ts';
 import { type Checks, loadChecks } from './checks.ts';
 import { finalAnomalies, type TimedRecord } from './final-anomalies.ts';
 import { analyze } from './phases/analyze.ts';
+import { UnsettledLoss } from './unsettled-loss.ts';
 
 /** A run in progress. Its results are those of the cluster, such as exits and state invariants. */
 export type RunSoFar = TimedRecord & Pick<CheckInput, 'logs'>;
@@ -30,6 +31,7 @@ export class RecoveryExtension {
   #periods: readonly RecoveryPeriod[];
   /** By the length of the period, which is the bound of the liveness checks. */
   readonly #checks: ReadonlyMap<number, Checks>;
+  readonly #unsettledLoss = new UnsettledLoss();
   /** The first final anomaly that a check has found. */
   firstAnomaly: Anomaly | undefined;
 
@@ -72,14 +74,32 @@ export class RecoveryExtension {
     // The load has paused for the final reads, so a longer run could not tell when such an outage ended.
     if (hasFinalReads && !isOwedTime && runCheckers(ofOutages, run).some(({ valid }) => valid !== true))
       return undefined;
-    if (this.hasFinalAnomaly(run)) return undefined;
+    const results = this.#resultsOf(run);
+    if (this.#isDecidedBy(run, results)) return undefined;
+    if (hasFinalReads) this.#unsettledLoss.noteFinalReads(results);
     this.#periods = this.#periods.slice(this.#periods.indexOf(period) + 1);
     return { period, failed };
   }
 
   hasFinalAnomaly(run: RunSoFar): boolean {
+    return this.#hasFinalAnomalyIn(run, this.#resultsOf(run));
+  }
+
+  /** Whether the run has failed, and waiting would not change what its report says. */
+  isDecided(run: RunSoFar): boolean {
+    return this.#isDecidedBy(run, this.#resultsOf(run));
+  }
+
+  #isDecidedBy(run: RunSoFar, results: readonly CheckResult[]): boolean {
+    return this.#hasFinalAnomalyIn(run, results) && !this.#unsettledLoss.isIn(results);
+  }
+
+  #resultsOf(run: RunSoFar): readonly CheckResult[] {
     const checks = this.#checks.get(run.scenario.recoveryS)!;
-    const { results } = analyze({ ...run, checks, observed: run.results });
+    return analyze({ ...run, checks, observed: run.results }).results;
+  }
+
+  #hasFinalAnomalyIn(run: RunSoFar, results: readonly CheckResult[]): boolean {
     const [anomaly] = finalAnomalies({ ...run, results }, this.#checkersOf(run));
     this.firstAnomaly ??= anomaly;
     return anomaly !== undefined;

@@ -87,14 +87,14 @@ export class RecoveryWait {
 
   skipsRecovery(): boolean {
     if (!this.#endsAtFailure) return false;
-    this.#hasFailedUnderFaults ??= this.#hasFinalAnomaly();
+    this.#hasFailedUnderFaults ??= this.#isDecided();
     return this.#hasFailedUnderFaults;
   }
 
   /** The final reads of a system that is down would only wait for their own limit, which may be minutes. */
   skipsFinalReads(): boolean {
     if (!this.#endsAtFailure) return false;
-    this.#hasFailedEarly ??= this.#hasFailedUnderFaults || this.#hasFinalAnomaly() || this.#staysDown();
+    this.#hasFailedEarly ??= this.#hasFailedUnderFaults || this.#isDecided() || this.#staysDown();
     return this.#hasFailedEarly;
   }
 
@@ -130,6 +130,13 @@ export class RecoveryWait {
     const hasAnomaly = unread !== undefined && this.#extension!.hasFinalAnomaly(unread);
     this.#announceAnomaly();
     return hasAnomaly;
+  }
+
+  #isDecided(): boolean {
+    const unread = this.#runWithoutReads();
+    const isDecided = unread !== undefined && this.#extension!.isDecided(unread);
+    this.#announceAnomaly();
+    return isDecided;
   }
 
   /** The rest of a real run may take minutes, so the user gets the first anomaly when a check finds it. */

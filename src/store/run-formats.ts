@@ -502,7 +502,6 @@ const explanation = v.object({
   diagnosis: v.optional(v.looseObject({ stage: v.string(), defect: v.string() })),
   originalConclusion: v.optional(strings),
   simulatedConclusion: v.optional(strings),
-  isSimulatedLoss: v.optional(v.boolean()),
   copies: v.optional(copies),
   simulatedCopies: v.optional(copies),
   anomaly: v.optional(string),

@@ -329,6 +329,28 @@ it.each([
   expect(failed.failure.result.durationMs).toBeLessThan(endMsMax);
 });
 
+it.each([
+  ['waits while reads are stale', 25, 30],
+  ['waits for one period without a stale read', 9, 20],
+  ['does not wait if no read was stale', 0, 10],
+])('a failed run that lacks data %s', async (_, staleUntilS, recoveryS) => {
+  // Element 0 is lost after 3 s. Until `staleUntilS`, reads also lack the latest 2 s of later adds.
+  const addedAtS = new Map();
+  const splitBrain = intercepted(({ f, value }, atS) => {
+    if (f === 'add') {
+      if (!addedAtS.has(value)) addedAtS.set(value, atS);
+      return { type: 'ok', value };
+    }
+    const isHidden = ([element, sinceS]) =>
+      element === 0 ? atS > 3 : atS < staleUntilS && sinceS > 5 && atS - sinceS < 2;
+    return { type: 'ok', value: [...addedAtS].filter((each) => !isHidden(each)).map(([each]) => each) };
+  });
+  const { failure } = await oneSeed({ workload: 'set', nemesisIntervalS: 8, rate: 50 }, splitBrain);
+  const lost = failure.result.results.flatMap(({ anomalies }) => anomalies).filter((a) => a.type === 'lost');
+  expect(new Set(lost.map(({ detail }) => detail.element))).toEqual(new Set([0]));
+  expect(failure.result.scenario.recoveryS).toBe(recoveryS);
+});
+
 it('a system that is still down after the longest period gets no final reads', async () => {
   const { valid, failure } = await oneSeed(
     { target: 'log', workload: 'log', nodes: 3 },

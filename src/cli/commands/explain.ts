@@ -9,7 +9,6 @@ import { causeOfStored, precedesFaults } from '../../engine/explain/original-run
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
 import { searchSimulator, simulatorSupport } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
-import { settledLoss } from '../../engine/explain/unsettled-loss.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
@@ -53,9 +52,6 @@ const RECORDING_NOTICE =
 const EARLIER_NOTICE = 'There was no time for a new conclusion. An earlier `explain` stored this one:';
 const FAULTLESS_NOTICE =
   'This simulated failure needs a fault, but the real one came before any fault, so its trigger was another.';
-const LOSS_NOTICE =
-  'The real run ended too early to show whether data was lost. The simulated run went on, and did lose data; ' +
-  'the following explains that loss.';
 const NO_SEARCH: SimulatorSearch = {
   failures: [],
   seeds: 0,
@@ -185,10 +181,7 @@ async function explainReal(
   });
   const closest = closestRun(search);
   if (closest !== undefined) {
-    const twin = readRun(closest.run);
-    const loss = request.anomaly === undefined ? settledLoss(stored, twin) : undefined;
-    if (loss !== undefined) terminal.print(paragraph([LOSS_NOTICE]));
-    const simulated = simulatedRequest(request, twin, loss ?? closest.failure);
+    const simulated = simulatedRequest(request, readRun(closest.run), closest.failure);
     const rest = { ...simulated, budgetMs: budget.leftMs, spentMs: 0 };
     const explained = await explainSimulated(rest, session).catch((thrown: unknown) => {
       // The code has changed since the search, so its results no longer hold.
@@ -198,7 +191,7 @@ async function explainReal(
     const { conclusion, copies: simulatedCopies } = explained.cause;
     const { shrinking } = explained;
     const needsFault = shrinking?.isMinimal && sizeOf(shrinking.smallest, shrinking.pairs).faults > 0;
-    const difference = needsFault && !loss && precedesFaults(stored, failure) ? [FAULTLESS_NOTICE] : [];
+    const difference = needsFault && precedesFaults(stored, failure) ? [FAULTLESS_NOTICE] : [];
     const simulatedConclusion = [...conclusion, ...difference];
     terminal.print(paragraph(difference));
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(closest.run));
@@ -207,7 +200,6 @@ async function explainReal(
         ? {
             simulatedRun,
             simulatedConclusion,
-            isSimulatedLoss: loss !== undefined,
             ...(simulatedCopies && { simulatedCopies }),
           }
         : { findings: [...new Set([...cause.findings, relatedFinding(closest, simulatedConclusion)])] };

@@ -71,10 +71,13 @@ export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Sc
     const aim = aimOf(fault, valueOfFault(history, fault), nemesis, replaced);
     return [{ atS, forS, fault: name, ...aim, line: 0 }];
   });
+  // A run may end long before its time limit, as when its faults are done or it has failed.
+  const lastS = history.length === 0 ? Infinity : secondsOf(history.timeNsAt(history.length - 1) / 1e6);
+  const loadS = lastS - (faults.length === 0 ? 0 : recoveryS);
   return {
     faults: faults.sort((a, b) => a.atS - b.atS),
     ...rest,
-    timeLimitS: Math.max(timeLimitS, Math.ceil(endS(faults))),
+    timeLimitS: Math.max(Math.min(timeLimitS, Math.ceil(loadS)), Math.ceil(endS(faults)), 1),
   };
 }
 

@@ -54,6 +54,21 @@ it.each([
   },
 );
 
+it.each([
+  [15, 5],
+  [60, 50],
+  [200, 120],
+])('the schedule of a run that has ended after %d s has a time limit of %d s', (endS, timeLimitS) => {
+  const value = { nodes: ['n1'], effect: { count: 1 } };
+  const nemesis = (f, s) =>
+    ['invoke', 'info'].map((type) => ({ type, process: 'nemesis', f, value, timeNs: s * 1e9 }));
+  const read = (process, s) => ({ type: 'invoke', process, f: 'read', value: null, timeNs: s * 1e9 });
+  const history = History.of([read(0, 0), ...nemesis('kill', 2), ...nemesis('start', 5), read(1, endS)]);
+  const scenario = { nodes: 3, timeLimitS: 120, recoveryS: 10 };
+  const run = { scenario, history, faults: faultsOf(history, [kill]) };
+  expect(scheduleOfRun(run, [kill]).timeLimitS).toBe(timeLimitS);
+});
+
 it('a schedule keeps every step fault of a round, with its step, its message and the shared heal', () => {
   const aim = { nodes: ['api'], step: 'INSERT', at: 'reply' };
   const ops = [
