@@ -221,7 +221,7 @@ describe('a read that misses a write', () => {
 
   it('tells a write that is never replicated from one that a fault holds up', async () => {
     const never = await explained('skips-last', [op(2, 0, 'write', 4711), op(2.5, 2, 'read')]);
-    expect(never.text).toMatch(/^A write was not replicated to db-3.*later still lacked the write/s);
+    expect(never.text).toMatch(/^A write never reached db-3.*later still lacked the write/s);
     expect(never.diagnosis.stage).toBe('replicated');
     const held = await explained('forwarded-reads,reads-of-last', staleRead(1));
     expect(held.text).not.toMatch(/not replicated|still lacked/);

@@ -10,6 +10,8 @@ import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 const SENTENCE_CHARS_MAX = 200;
 const LOST_UPDATE_ADVICE =
   'the cause is not confirmed; check whether both writes read the old value before either one stored its result';
+const UNREPLICATED_REASONS =
+  'the mistake may be in how writes are sent or acknowledged, or in which node may lead or serve reads';
 
 export function findingSentences(
   finding: KnownFinding,
@@ -39,7 +41,7 @@ function headlineOf(finding: KnownFinding): string {
     case 'stale':
       return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
     case 'unreplicated':
-      return `A write was not replicated to ${listed(finding.path!.sources!)}`;
+      return `A write never reached ${listed(finding.path!.sources!)}, where a read was served; the reason is not known`;
     case 'overwritten':
       return `An older value reached ${finding.node} after a newer write`;
     case 'not-recovered':
@@ -100,7 +102,12 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     case 'stale':
       return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
     case 'unreplicated':
-      return [spread, path!.sources!.flatMap((node) => say.state(node)), [...missed, ...say.laterRead()]];
+      return [
+        spread,
+        path!.sources!.flatMap((node) => say.state(node)),
+        [...missed, ...say.laterRead()],
+        [UNREPLICATED_REASONS],
+      ];
     case 'overwritten': {
       const old = say.sending(finding.origin, 'the older value', path!.returned!.trail);
       const order = `${old}, and it reached ${finding.node} after the write`;

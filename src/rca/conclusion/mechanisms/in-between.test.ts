@@ -1,5 +1,6 @@
 /** The causes that are a step of another request, or of none, between a write and its observer. */
 import { describe, expect, it } from 'vitest';
+import { diagnose } from './mechanism.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const SELECT = 'SELECT n FROM t WHERE id = 1';
@@ -179,4 +180,19 @@ it('marks steps if the cause is not known and a call follows the observer', () =
   run.task('api').call('redis', 'SMEMBERS s', []);
   expect(run.explain('lost', {})).toMatch(/^The cause is not known/);
   expect(run.keySteps('lost', {})).not.toEqual([]);
+});
+
+it('blames a duplicate id on a volatile write only if the witness has that write', () => {
+  const run = new ScriptedRun();
+  run.request('generate').end('ok', 1);
+  run.kill('api');
+  for (const node of ['api', 'api2'])
+    run.request('generate', null, node).call('db', 'PING', 'ok').end('ok', 1);
+  const stageOf = (ops) =>
+    diagnose({ ...run.record(), anomaly: { type: 'duplicate-id', message: '', ops } })?.stage ?? 'unknown';
+  const { history } = run.record();
+  const [first, second, third] = [...Array(history.length).keys()].filter(
+    (op) => history.isClient(op) && history.typeAt(op) === 'invoke',
+  );
+  expect([stageOf([first, third]), stageOf([second, third])]).toEqual(['durable', 'unknown']);
 });

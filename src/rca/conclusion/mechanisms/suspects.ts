@@ -22,6 +22,8 @@ export interface Suspect {
   readonly trail: readonly Call[];
   /** The operation of the witness that revealed the anomaly. */
   readonly observer: Request;
+  /** The witness proves the anomaly without this write. */
+  readonly isOutsideWitness?: boolean;
   /** If set, only a race with one of these requests can explain the anomaly. */
   readonly rivals?: readonly Request[];
 }
@@ -104,7 +106,10 @@ export function suspectsOf(
   }
   const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
   const others = includesOthers ? writes.filter((each) => !named.includes(each)) : [];
-  return [...others, ...named].slice(-SUSPECTS_MAX).reverse().map(single);
+  return [...others, ...named]
+    .slice(-SUSPECTS_MAX)
+    .reverse()
+    .map((each) => ({ ...single(each), isOutsideWitness: others.includes(each) }));
 }
 
 /** The debit that took effect last comes first, because only all debits together overdraw the account. */
@@ -227,7 +232,8 @@ export function isObserved({ observer }: Suspect, write: Call): boolean {
 }
 
 /** Whether the write was acknowledged before the observer started, and may be what the observer missed. */
-export function mayBeMissed({ symptom, request, observer }: Suspect): boolean {
-  const isLoss = symptom === 'missing' || symptom === 'inconsistent';
+export function mayBeMissed({ symptom, request, observer, isOutsideWitness }: Suspect): boolean {
+  // Results that contradict each other do not show that a write besides theirs is missing.
+  const isLoss = symptom === 'missing' || (symptom === 'inconsistent' && !isOutsideWitness);
   return isLoss && request.outcome === 'ok' && request.responded < observer.received;
 }
