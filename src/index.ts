@@ -341,7 +341,7 @@ export {
   readingRank,
 } from './core/verdict/leading-anomaly.ts';
 export { hasLostWitness } from './core/verdict/lost-witness.ts';
-export type { Mismatch, MismatchSide } from './core/verdict/mismatch.ts';
+export { inWords, type Mismatch, type MismatchSide } from './core/verdict/mismatch.ts';
 export { type Counts, type Provenance, RESULT_VERSION, type RunResult } from './core/verdict/run-result.ts';
 export {
   type Anomaly,
@@ -545,4 +545,5 @@ export {
   subjectName,
   withShortCommits,
 } from './views/suite-names.ts';
+export { symptomFirst } from './views/symptom-first.ts';
 export { testedName } from './views/tested-name.ts';

@@ -8,6 +8,8 @@ import { without } from './difference.ts';
 import { formatValue } from './findings.ts';
 import { howOften } from './wording.ts';
 
+export { inWords } from '../../src/index.ts';
+
 /** A result stores every explained anomaly, so a side leaves large values to the history. */
 const VALUE_CHARS_MAX = 2000;
 const ELEMENTS_MAX = 8;
@@ -107,11 +109,6 @@ export function outOfRange(
 ): Mismatch {
   const expected = { kind: 'range', ...range, ...(unit && { unit }) } as const;
   return { subject, expected, observed: valueSide(observed, unit) };
-}
-
-/** For behaviour that has no value, such as a missing response. */
-export function inWords(subject: string, expected: string, observed: string): Mismatch {
-  return { subject, expected: textSide(expected), observed: textSide(observed) };
 }
 
 /** The number of elements that an operation returned; undefined unless it returned a list. */

@@ -1,6 +1,8 @@
 /** Merges the shards of a suite into the outcome that one machine would have reached. */
+
 import { existsSync } from 'node:fs';
 import { BadInputError } from '../core/errors.ts';
+import { SUITE_FILES } from '../core/runs-layout.ts';
 import { copyFiles } from '../store/contained-file.ts';
 import { displayPath } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
@@ -9,7 +11,7 @@ import { createSuite, openBaseline, type SuiteDirectories } from './suite/direct
 import { type FinishedSuite, finish } from './suite/finish.ts';
 import { differenceOf } from './suite/resume.ts';
 import { shardText } from './suite/shard.ts';
-import { hasEnded, SUITE_FILES, SuiteStore } from './suite/suite-store.ts';
+import { hasEnded, SuiteStore } from './suite/suite-store.ts';
 
 export interface MergeRequest extends SuiteDirectories {
   /** Directories of the shards; at least one. */

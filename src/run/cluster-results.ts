@@ -6,7 +6,7 @@ import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
 import { TRAITS } from '../core/verdict/anomaly-traits.ts';
-import type { Mismatch } from '../core/verdict/mismatch.ts';
+import { inWords, type Mismatch } from '../core/verdict/mismatch.ts';
 import type { Anomaly, CheckResult, TimeSpan } from '../core/verdict/verdict.ts';
 import { counted } from '../core/wording.ts';
 import { type TargetKind, traitsOf } from '../target/kinds.ts';
@@ -117,11 +117,7 @@ function exitMismatch(name: string, crash: Crash | undefined): Mismatch {
   const isError = source !== 'status' && !message?.startsWith('{');
   const error = isError ? [errorClass, message].filter(Boolean).join(': ') : '';
   const text = `exited${status === undefined ? '' : ` with ${status}`}${error && `: ${error}`}`;
-  return processMismatch(`the process of ${name}`, 'keeps running', text);
-}
-
-function processMismatch(subject: string, expected: string, observed: string): Mismatch {
-  return { subject, expected: { kind: 'text', text: expected }, observed: { kind: 'text', text: observed } };
+  return inWords(`the process of ${name}`, 'keeps running', text);
 }
 
 /** A passing result says what each node was probed with, because that is all that it covers. */
@@ -140,8 +136,8 @@ export function healthResult(
     const detail = { node, atMs: atNs / 1e6 };
     const mismatch =
       failedDeploy === undefined
-        ? processMismatch(`${noun} ${node} at the end of the run`, 'is healthy', problem!)
-        : processMismatch(`${noun} ${node} after a deployment`, 'starts', failedDeploy);
+        ? inWords(`${noun} ${node} at the end of the run`, 'is healthy', problem!)
+        : inWords(`${noun} ${node} after a deployment`, 'starts', failedDeploy);
     return [
       { type: 'unhealthy', ...TRAITS.unhealthy, message, mismatch, ops: [], detail, ...(span && { span }) },
     ];

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
+import { SUITES_DIR } from '../core/runs-layout.ts';
 import { copyFiles, listFiles, writeContained } from '../store/contained-file.ts';
 import { createDirectory } from '../store/create-directory.ts';
 import { isMissing } from '../store/file-errors.ts';
@@ -10,7 +11,7 @@ import type { SitePage } from '../views/site.ts';
 import { jsonOf, type Render } from './router.ts';
 import { groupsOf, previousOf } from './scenario-groups.ts';
 import type { Site } from './site.ts';
-import { isSuite, publishedFiles, SUITES } from './suite-directories.ts';
+import { isSuite, publishedFiles } from './suite-directories.ts';
 
 /** The names that the export itself writes into each run's directory. */
 const PAGE_NAMES = /^(index|previous)\.(html|json)/;
@@ -61,7 +62,7 @@ export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
   const own = site.locationOf([]).suite;
   for (const name of new Set([...site.suites().map((each) => each.directory), own])) {
     const suite = name === undefined ? undefined : site.suiteDirectory(name);
-    if (suite) copyFiles(suite.dir, directory, path.join(SUITES, suite.name), publishedFiles(suite));
+    if (suite) copyFiles(suite.dir, directory, path.join(SUITES_DIR, suite.name), publishedFiles(suite));
   }
   for (const { id } of groupsOf(runs)) await exportPage(request, ['scenarios', id]);
   await exportPage(request, ['scenarios']);
@@ -75,7 +76,7 @@ function checkDestination({ site, directory }: SiteExport): void {
   const { runsDir } = site.index;
   const isStore =
     isSameFile(runsDir, path.join(directory, 'runs')) ||
-    isSameFile(path.join(runsDir, SUITES), path.join(directory, SUITES));
+    isSameFile(path.join(runsDir, SUITES_DIR), path.join(directory, SUITES_DIR));
   if (isStore)
     throw outputError(
       directory,

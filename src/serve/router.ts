@@ -2,16 +2,18 @@
  * Maps a URL to a reply: a page as HTML or JSON, a file of a run, or a run as an archive. Files of a run are
  * untrusted, so browsers get them in a sandbox, where a report can run its own script but reach nothing else.
  */
+
 import { createReadStream, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
 import type { MaybePromise } from '../core/maybe-promise.ts';
+import { SUITES_DIR } from '../core/runs-layout.ts';
 import { isMissing } from '../store/file-errors.ts';
 import type { PageLocation, SitePage } from '../views/site.ts';
 import { archiveOf } from './archive.ts';
 import { fileIn } from './run-files.ts';
 import type { Site } from './site.ts';
-import { publishedFile, SUITES } from './suite-directories.ts';
+import { publishedFile } from './suite-directories.ts';
 
 /** Raised when a change could break a reader of the JSON. */
 export const SITE_VERSION = 1;
@@ -86,7 +88,7 @@ export class Router {
 
   /** `runs/NAME.zip`, or a file of a run or of a suite run. */
   async #storedFile([top, name = '', ...file]: readonly string[]): Promise<Reply | null> {
-    if (top === SUITES) {
+    if (top === SUITES_DIR) {
       const suite = this.#site.suiteDirectory(name);
       const found = suite === undefined ? null : publishedFile(suite, file);
       return found === null ? null : fileReply(found);

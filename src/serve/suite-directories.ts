@@ -1,15 +1,18 @@
 /** Finds the directories that suites have written, in `runs/suites` or wherever `--out` has put them. */
 import { type Dirent, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { RUNS_DIR } from '../core/runs-layout.ts';
+import { RUNS_DIR, SUITE_FILES, SUITES_DIR } from '../core/runs-layout.ts';
 import { listFiles } from '../store/contained-file.ts';
 import { readIfValid, SUITE_HEAD } from '../store/suite-links.ts';
 import { fileIn } from './run-files.ts';
 
-export const SUITES = 'suites';
-const HEAD_FILE = 'suite.json';
 /** What the page of a suite links to, and its outcome. */
-const PUBLISHED: readonly string[] = ['index.html', 'outcome.json', 'failures', RUNS_DIR];
+const PUBLISHED: readonly string[] = [
+  SUITE_FILES.page,
+  SUITE_FILES.outcome,
+  SUITE_FILES.failures,
+  SUITE_FILES.runs,
+];
 
 export interface SuiteDirectory {
   /** Its segment of a URL. */
@@ -24,7 +27,7 @@ export interface SuiteDirectory {
  * `runs/suites`, latest first. Each call looks again, because a night may start while the server runs.
  */
 export function suiteDirectories(runsDir: string, searchedDir?: string): SuiteDirectory[] {
-  const stored = subdirectories(path.join(runsDir, SUITES))
+  const stored = subdirectories(path.join(runsDir, SUITES_DIR))
     .reverse()
     .map((dir) => ({ name: path.basename(dir), dir, isShared: false }));
   const parents = searchedDir === undefined ? [runsDir] : [runsDir, searchedDir];
@@ -53,7 +56,9 @@ export function runsDirIn(dir: string): string {
 }
 
 export function isSuite(dir: string): boolean {
-  return existsSync(path.join(dir, HEAD_FILE)) && readIfValid(dir, HEAD_FILE, SUITE_HEAD) !== null;
+  return (
+    existsSync(path.join(dir, SUITE_FILES.head)) && readIfValid(dir, SUITE_FILES.head, SUITE_HEAD) !== null
+  );
 }
 
 /** Null unless the site has this file. The real path decides, because a link may lead to a user's file. */

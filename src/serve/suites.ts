@@ -1,13 +1,14 @@
 /** Summarizes suite runs. */
+
 import path from 'node:path';
 import * as v from 'valibot';
+import { SUITE_FILES } from '../core/runs-layout.ts';
 import { verdict } from '../store/run-formats.ts';
 import { readIfValid, SUITE_HEAD } from '../store/suite-links.ts';
 import type { SuiteSummary } from '../views/site.ts';
 import { mainReport } from '../views/suite-failure.ts';
 import { entriesOf, type SuiteDirectory, suiteDirectories } from './suite-directories.ts';
 
-const FAILURES = 'failures';
 /** Each request reads the outcomes of at most this many of the newest directories. */
 const SCANNED_MAX = 100;
 
@@ -62,7 +63,10 @@ function summaryOf({
   name: directory,
   dir,
 }: SuiteDirectory): { summary: SuiteSummary; isFinished: boolean } | null {
-  const [head, outcome] = [readIfValid(dir, 'suite.json', HEAD), readIfValid(dir, 'outcome.json', OUTCOME)];
+  const [head, outcome] = [
+    readIfValid(dir, SUITE_FILES.head, HEAD),
+    readIfValid(dir, SUITE_FILES.outcome, OUTCOME),
+  ];
   const known = outcome ?? (head && { ...head, ...head.provenance, ...verdictSoFar(dir) });
   if (known === null) return null;
   const { startedAt, valid } = known;
@@ -82,8 +86,8 @@ function summaryOf({
 }
 
 function verdictSoFar(dir: string): Pick<v.InferOutput<typeof OUTCOME>, 'valid' | 'failures'> {
-  const failures = entriesOf(path.join(dir, FAILURES))
+  const failures = entriesOf(path.join(dir, SUITE_FILES.failures))
     .filter(({ name }) => name.endsWith('.json'))
-    .flatMap(({ name }) => readIfValid(dir, path.join(FAILURES, name), FAILURE) ?? []);
+    .flatMap(({ name }) => readIfValid(dir, path.join(SUITE_FILES.failures, name), FAILURE) ?? []);
   return { valid: failures.some(({ acknowledged }) => !acknowledged) ? false : 'unknown', failures };
 }

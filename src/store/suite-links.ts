@@ -1,7 +1,7 @@
 /** Finds the suite that has stored a run, for the links of the run's report. */
 import path from 'node:path';
 import * as v from 'valibot';
-import { RUNS_DIR } from '../core/runs-layout.ts';
+import { RUNS_DIR, SUITE_FILES } from '../core/runs-layout.ts';
 import type { SuiteLinks } from '../views/report.ts';
 import { failureTitle, mainReport } from '../views/suite-failure.ts';
 import { readContained } from './contained-file.ts';
@@ -36,10 +36,10 @@ export function suiteLinksOf(runDir: string): SuiteLinks | undefined {
   const suiteDir = path.resolve(runDir, UP);
   const ownDir = `${RUNS_DIR}/${path.basename(path.resolve(runDir))}`;
   if (path.join(suiteDir, ownDir) !== path.resolve(runDir)) return undefined;
-  const head = readIfValid(suiteDir, 'suite.json', SUITE_HEAD);
+  const head = readIfValid(suiteDir, SUITE_FILES.head, SUITE_HEAD);
   if (head === null) return undefined;
   const suite = { name: head.name, startedAt: head.provenance.startedAt, href: `${UP}/index.html` };
-  const { cells = [], failures = [] } = readIfValid(suiteDir, 'outcome.json', OUTCOME) ?? {};
+  const { cells = [], failures = [] } = readIfValid(suiteDir, SUITE_FILES.outcome, OUTCOME) ?? {};
   const isOwn = (file: string | null | undefined): boolean => path.posix.dirname(file ?? '') === ownDir;
   const cell = cells.find((each) => isOwn(each.report));
   const own =

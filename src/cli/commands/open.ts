@@ -1,9 +1,10 @@
 /** `faultline open`: shows the report of a stored run in the browser. */
+
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { SUITE_FILES } from '../../core/runs-layout.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
-import { SUITE_FILES } from '../../engine/suite/suite-store.ts';
 import { isSuite, suiteDirectories } from '../../serve/suite-directories.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { FILES, LATEST, latestRun } from '../../store/run-directory.ts';

@@ -32,3 +32,8 @@ export interface Mismatch {
   /** The invocations that the reason names. They need not belong to the witness. */
   readonly ops?: readonly number[];
 }
+
+/** For behaviour that has no value, such as a missing response. */
+export function inWords(subject: string, expected: string, observed: string): Mismatch {
+  return { subject, expected: { kind: 'text', text: expected }, observed: { kind: 'text', text: observed } };
+}

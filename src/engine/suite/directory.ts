@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
+import { SUITE_FILES } from '../../core/runs-layout.ts';
 import { isMissing } from '../../store/file-errors.ts';
 import { SUITES_DIR } from '../../store/run-directory.ts';
 import { safePart } from '../../store/run-name.ts';
@@ -16,7 +17,7 @@ import type { Acknowledgement } from './known.ts';
 import { baselineIn, latestBaselineAmong } from './previous-night.ts';
 import { checkResumable, isPending, type PlannedSuite, whyNotResumable } from './resume.ts';
 import type { Shard } from './shard.ts';
-import { hasEnded, holdsSuite, readHead, SUITE_FILES, type SuiteHead, SuiteStore } from './suite-store.ts';
+import { hasEnded, holdsSuite, readHead, type SuiteHead, SuiteStore } from './suite-store.ts';
 import { type Cell, isError } from './unit.ts';
 
 const COMMIT_CHARS = 12;

@@ -1,7 +1,9 @@
 /** Computes the outcome of a suite from its directory, and writes it with its page and issue texts. */
+
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FaultlineError, messageOf } from '../../core/errors.ts';
+import { SUITE_FILES } from '../../core/runs-layout.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { REPRODUCTION_FORMAT } from '../../store/run-formats.ts';
 import { readStored, storedText } from '../../store/stored-json.ts';
@@ -11,7 +13,7 @@ import { groupedByBug, type SuiteOutcome } from '../../views/suite.ts';
 import type { Context } from '../context.ts';
 import { writeReport } from '../report.ts';
 import { type Circumstances, outcomeOf } from './outcome.ts';
-import { SUITE_FILES, type SuiteStore } from './suite-store.ts';
+import type { SuiteStore } from './suite-store.ts';
 
 export interface FinishRequest extends Circumstances {
   readonly store: SuiteStore;

@@ -1,6 +1,8 @@
 /** After all seeds have run, gives each cell that is not valid its own stored run, and names its failures. */
+
 import { hash } from 'node:crypto';
 import { asFailure } from '../../core/reproduction.ts';
+import { SUITE_FILES } from '../../core/runs-layout.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { displayPath } from '../../text/format.ts';
@@ -11,7 +13,6 @@ import { descriptionOf } from './description.ts';
 import { type InvalidLine, isInvalid, type Symptom, symptomOfLine } from './failure-kind.ts';
 import { bareFinding, reportOf, shrunkFinding, storeSighting, type Workbench } from './finding.ts';
 import { attribute, type Lead } from './needs.ts';
-import { SUITE_FILES } from './suite-store.ts';
 import type { Finding } from './triage.ts';
 import { type Cell, isError, isUnconfirmed, type UnitLine, type UnitResult } from './unit.ts';
 

@@ -6,6 +6,7 @@
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import { asFailure, DISK_MODEL, type Baseline as VariantBaseline } from '../../core/reproduction.ts';
+import { SUITE_FILES } from '../../core/runs-layout.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
@@ -24,7 +25,6 @@ import { isOpen } from './failure-history.ts';
 import { isSameKind, sameAmong, signatureAs, signatureOf, symptomsOf } from './failure-kind.ts';
 import { keptRun, shrunkFinding, shrunkView, storeSighting, type Workbench } from './finding.ts';
 import { isOf } from './shard.ts';
-import { SUITE_FILES } from './suite-store.ts';
 import type { Finding, Retry } from './triage.ts';
 import { type Cell, inputOf } from './unit.ts';
 

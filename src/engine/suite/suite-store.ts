@@ -6,6 +6,7 @@
 import { existsSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { SUITE_FILES } from '../../core/runs-layout.ts';
 import type { Provenance } from '../../core/verdict/run-result.ts';
 import { AppendFile } from '../../store/append-file.ts';
 import { containedPath, readContained, writeContained } from '../../store/contained-file.ts';
@@ -28,17 +29,6 @@ import {
 } from './suite-formats.ts';
 import { mergeTriage, type Triage } from './triage.ts';
 import { isError, keyOf, needsRetry, type UnitLine } from './unit.ts';
-
-export const SUITE_FILES = {
-  head: 'suite.json',
-  results: 'results.jsonl',
-  baseline: 'previous.json',
-  triage: 'triage.json',
-  failures: 'failures',
-  runs: 'runs',
-  outcome: 'outcome.json',
-  page: 'index.html',
-} as const;
 
 /** What is known before the first run. */
 export interface SuiteHead {
