@@ -61,8 +61,6 @@ export interface Cause {
   readonly simulatedRun?: string;
   /** For a real run: the conclusion of that simulated run. */
   readonly simulatedConclusion?: readonly string[];
-  /** That conclusion is about a loss of data which the real run has ended too early to confirm. */
-  readonly isSimulatedLoss?: boolean;
   /** For a real run: the copies in that simulated run. */
   readonly simulatedCopies?: Copies;
   /** The run itself has recorded this cause, and `explain` has not been run. */

@@ -27,10 +27,14 @@ it('shows suspects with their source, and nothing if none were searched for', as
 
 it("quotes the conclusion of a real run's simulated counterpart, as text", async () => {
   const run = sampleRun({ valid: false });
-  const simulated = { simulatedRun: '../other', simulatedConclusion: ['The failure needs no <fault>.'] };
+  const simulated = {
+    simulatedRun: '../other',
+    simulatedConclusion: ['The failure needs no <fault>.', 'A read is stale.'],
+  };
   const page = await html.render({ ...run, cause: { ...cause, ...simulated } });
   const header = page.slice(page.indexOf('<header'), page.indexOf('</header>'));
   expect(header).toContain('<a href="./../other/report.html">a simulated run with the same anomaly</a>');
-  expect(header).toContain('The failure needs no &lt;fault&gt;.');
+  expect(header).toMatch(/a different run: .*, in which other nodes may lead/);
+  expect(header).toContain('<span>A read is stale.</span> <span>The failure needs no &lt;fault&gt;.</span>');
   expect(await html.render({ ...run, cause })).not.toContain('a simulated run with the same anomaly');
 });

@@ -1,5 +1,5 @@
 /** Why the run failed: the smallest run that does, what it needs, and when it was decided. */
-import type { Cause } from '../../../src/index.ts';
+import { type Cause, symptomFirst } from '../../../src/index.ts';
 import { copiesView } from '../copies/view.ts';
 import { clip, commandPieces, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
@@ -21,8 +21,7 @@ export function causeOf(cause: Cause) {
         : clip(cause.anomaly, LENGTH_MAX),
     simulatedReport: cause.simulatedRun === undefined ? null : reportUrlOf(cause.simulatedRun),
     originalConclusion: (cause.originalConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
-    simulatedConclusion: (cause.simulatedConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
-    isSimulatedLoss: cause.isSimulatedLoss === true,
+    simulatedConclusion: symptomFirst(cause.simulatedConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
     copies: cause.copies === undefined ? null : copiesView(cause.copies),
     simulatedCopies: cause.simulatedCopies === undefined ? null : copiesView(cause.simulatedCopies),
     passingRun: cause.twin?.sentences ?? [],

@@ -1,7 +1,6 @@
 /** The first screen: the verdict, the scenario, the totals and the reproduce command. */
 
 import type {
-  Anomaly,
   CheckResult,
   FaultRecord,
   History,
@@ -11,8 +10,6 @@ import type {
   Verdict,
 } from '../../../src/index.ts';
 import {
-  anomalyCount,
-  bySeverity,
   damagedFilesOf,
   damagedFilesText,
   evidenceTotals,
@@ -25,16 +22,15 @@ import {
   NEMESIS_PROCESS,
   probesOf,
   quoted,
-  STATE_INVARIANTS,
   slowRecoveryText,
   TYPE,
   warningsBesideSlowRecovery,
   withStartsCredited,
 } from '../../../src/index.ts';
 import { capitalised, clip, commandPieces, countText, durationText, plural } from '../format.ts';
-import { typeHeadline } from '../headlines.ts';
 import { coloursOf } from './bands.ts';
 import type { Lead } from './lead.ts';
+import { otherFailures } from './other-failures.ts';
 import type { Witness } from './witness.ts';
 
 const SENTENCE_CHARS_MAX = 500;
@@ -67,7 +63,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
       ? likelyCause(result.results, history)
       : undefined;
   const others = [
-    ...(witness === null ? [] : failures.flatMap((check) => otherAnomalies(check, witness, violation))),
+    ...(witness === null ? [] : otherFailures(failures, witness, violation)),
     ...(witness === null ? result.reasons : reasonsBesideAnomalies(result)).filter(
       (reason) => reason !== sentence,
     ),
@@ -75,8 +71,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   // The last sentence of a conclusion says what the clients saw, which a reader needs first.
   const sentences = headline === null ? [] : conclusion.map((each) => clip(each, SENTENCE_CHARS_MAX));
   const opening = (sentences.join(' ') || sentence).toLowerCase();
-  const isSuperseded =
-    cause?.simulatedConclusion !== undefined && cause.diagnosis === undefined && !cause.isSimulatedLoss;
+  const isSuperseded = cause?.simulatedConclusion !== undefined && cause.diagnosis === undefined;
   const { faults } = isOfAnotherRun ? input.explained! : result;
   const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   return {
@@ -136,24 +131,6 @@ function reasonsBesideAnomalies({ causes, reasons, results }: RunResult): string
   // A run of an older release has only the texts, in which a checker's finding starts with its name.
   const failures = results.filter(({ valid }) => valid === false);
   return reasons.filter((reason) => !failures.some(({ checker }) => reason.startsWith(`${checker}: `)));
-}
-
-/** `Duplicated element (12 found by the total-queue check)` */
-function otherAnomalies(check: CheckResult, lead: Witness, cause: Anomaly | undefined): string[] {
-  const shownName = check.label ?? check.checker;
-  if (check.anomalies.length === 0) return [`${check.summary} (found by the ${shownName} check)`];
-  const types = new Set(bySeverity(check.anomalies.filter((each) => each !== cause)).map(({ type }) => type));
-  if (shownName === lead.checker) types.delete(lead.type);
-  return [...types].map((type) => {
-    const { count, isLowerBound } = anomalyCount(check, type);
-    const total = `${isLowerBound ? 'at least ' : ''}${countText(count)}`;
-    // The name of an invariant means little to a reader who has not written it.
-    const what =
-      check.checker === STATE_INVARIANTS
-        ? check.anomalies.find((each) => each.type === type)!.message
-        : typeHeadline(type);
-    return `${what} (${total} found by the ${shownName} check)`;
-  });
 }
 
 /** For a stored run that failed and has not been explained yet. */
