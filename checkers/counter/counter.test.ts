@@ -51,7 +51,8 @@ describe('counter', () => {
         misapplied: { certainty: 'exact', writes: [{ op: 2, effect: 'lost' }] },
         steps: [
           'The read is 5 below 8, a total that was possible. ' +
-            "The simplest explanation of that difference is process 0's add (op 2).",
+            "The simplest explanation of that difference is process 0's add (op 2). " +
+            'The read is then 3 = 2 (op 0) + 1 (op 4).',
           'When operation 6 began, at 0.02 s, acknowledged adds totaled 8, among them operation 2 (5).',
           'By the completion of operation 6, at 0.03 s, nothing could have been subtracted.',
           'So it must return at least 8, but it returned 3.',
@@ -64,7 +65,13 @@ describe('counter', () => {
         },
         ops: [2, 6],
         rulesOut: ['linearizable'],
-        detail: { read: 3, low: 8, high: 8, adds: 1 },
+        detail: {
+          read: 3,
+          low: 8,
+          high: 8,
+          adds: 1,
+          addition: { text: '3 = 2 (op 0) + 1 (op 4)', ops: [0, 4] },
+        },
       },
     ]);
   });

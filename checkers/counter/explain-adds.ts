@@ -2,10 +2,11 @@
 import type { Anomaly, History, MisappliedWrite } from '../../src/index.ts';
 import { describeOp, keyPrefix } from '../lib/describe-op.ts';
 import { abridged, fitting } from '../lib/wording.ts';
+import { additionOf } from './addition.ts';
 import { changeOf } from './changes.ts';
 import { resultOf } from './explain.ts';
 import { type Attribution, TIMES_MAX } from './misapplied-adds.ts';
-import { INITIAL, type Read } from './timeline.ts';
+import { INITIAL, type Read, type Timeline } from './timeline.ts';
 
 type Witness = Omit<Anomaly, 'type'>;
 
@@ -18,7 +19,13 @@ const UNIDENTIFIED = {
 } as const;
 
 /** `proof` shows that the read is wrong, whichever adds are to blame. */
-export function withNamedAdds(history: History, read: Read, proof: Witness, found: Attribution): Witness {
+export function withNamedAdds(
+  history: History,
+  read: Read,
+  proof: Witness,
+  found: Attribution,
+  timeline: Timeline,
+): Witness {
   const { steps = [] } = proof;
   if ('unidentified' in found) return { ...proof, steps: [...steps, UNIDENTIFIED[found.unidentified]] };
   const { misapplied, baseline } = found;
@@ -51,7 +58,13 @@ export function withNamedAdds(history: History, read: Read, proof: Witness, foun
     `The read is ${Math.abs(error)} ${error < 0 ? 'below' : 'above'} ${read.value - error}, ` +
     `a total that was possible${after}. The simplest explanation of that difference is ` +
     `${abridged(writes.map(({ op }) => describeOp(history, op)))}.`;
-  return { ...witness, message: keyPrefix(proof.key) + message, steps: [step, ...steps] };
+  const addition = additionOf(history, timeline, read, { baseline, writes });
+  return {
+    ...witness,
+    message: keyPrefix(proof.key) + message,
+    steps: [addition === undefined ? step : `${step} The read is then ${addition.text}.`, ...steps],
+    ...(addition && { detail: { ...Object(proof.detail), addition } }),
+  };
 }
 
 function mistakePhrase({ effect, times }: MisappliedWrite, noun: string): string {

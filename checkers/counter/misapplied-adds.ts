@@ -8,7 +8,7 @@
  */
 import type { Misapplied, MisappliedWrite } from '../../src/index.ts';
 import { hasSubsetSum } from '../lib/subset-sum.ts';
-import { type Add, INITIAL, type Interval, type Read, type Timeline } from './timeline.ts';
+import { type Add, INITIAL, type Interval, type Read, type Timeline, totalOf } from './timeline.ts';
 
 export type Attribution =
   | { readonly misapplied: Misapplied; readonly baseline: Read }
@@ -146,10 +146,6 @@ function gapOf(timeline: Timeline, { later, concurrent, remainder }: Interval): 
 
 function amountsOf(adds: readonly Add[]): number[] {
   return adds.map(({ change }) => change);
-}
-
-function totalOf(adds: readonly Add[]): number {
-  return adds.reduce((sum, { change }) => sum + change, 0);
 }
 
 /** Tests explanations of one read, within one budget. */

@@ -104,7 +104,8 @@ export class ReadChecker {
       const failed = this.#failedAdds.filter(
         ({ index }) => history.keyAt(index) === history.keyAt(read.index),
       );
-      return withNamedAdds(history, read, prove(), attributionOf(new Timeline(adds, reads), failed, read));
+      const timeline = new Timeline(adds, reads);
+      return withNamedAdds(history, read, prove(), attributionOf(timeline, failed, read), timeline);
     });
   }
 

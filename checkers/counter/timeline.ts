@@ -90,6 +90,10 @@ export class Timeline {
   }
 }
 
+export function totalOf(adds: readonly Add[]): number {
+  return adds.reduce((sum, { change }) => sum + change, 0);
+}
+
 export function magnitudeOf(adds: readonly Add[]): number {
   return adds.reduce((sum, { change }) => sum + Math.abs(change), 0);
 }

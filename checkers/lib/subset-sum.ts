@@ -19,6 +19,26 @@ export function subsetSumsOf(amounts: readonly number[]): (target: number) => bo
 
 /** Returns undefined if the budget runs out. The search is fastest if the amounts have similar sizes. */
 export function hasSubsetSum(amounts: readonly number[], target: number): boolean | undefined {
+  return searchSizes(amounts, target, []);
+}
+
+/** Some items whose amounts sum to the target. Undefined if there are none, or if the budget runs out. */
+export function subsetWithSum<T>(
+  items: readonly T[],
+  amountOf: (item: T) => number,
+  target: number,
+): T[] | undefined {
+  const chosen: number[] = [];
+  if (searchSizes(items.map(amountOf), target, chosen) !== true) return undefined;
+  return items.filter((item) => {
+    const at = chosen.indexOf(Math.abs(amountOf(item)));
+    if (at >= 0) chosen.splice(at, 1);
+    return at >= 0 === amountOf(item) >= 0;
+  });
+}
+
+/** On success, `chosen` gets the sizes of the positive amounts to include and the negative ones to omit. */
+function searchSizes(amounts: readonly number[], target: number, chosen: number[]): boolean | undefined {
   // Omitting a negative amount is the same as including it and adding its magnitude.
   const goal = amounts.reduce((sum, amount) => sum - Math.min(0, amount), target);
   const sizes = new Float64Array(amounts.map(Math.abs)).sort();
@@ -43,7 +63,9 @@ export function hasSubsetSum(amounts: readonly number[], target: number): boolea
       if (sumBefore[i + count]! - sumBefore[i]! > rest) return false;
       if (moduli[i]! > 1 && (rest - count * sizes[i]!) % moduli[i]! !== 0) return false;
       if (i > start && sizes[i] === sizes[i - 1]) continue;
-      if (search(i + 1, count - 1, rest - sizes[i]!)) return true;
+      if (!search(i + 1, count - 1, rest - sizes[i]!)) continue;
+      chosen.push(sizes[i]!);
+      return true;
     }
     return false;
   }

@@ -39,6 +39,8 @@ interface Detail {
   readonly read?: number;
   readonly low?: number;
   readonly high?: number;
+  /** The read as a sum, and the operations that are its terms. */
+  readonly addition?: { readonly text: string; readonly ops: readonly number[] };
 }
 
 const view: AnomalyView = {
@@ -60,16 +62,16 @@ const view: AnomalyView = {
     });
     if (misapplied !== undefined) {
       const related = new Map(misapplied.writes.map(({ op }) => [op, 'may account for the difference']));
-      return { headline, pictures: [], related, scene: misappliedScene(ops, marks, misapplied, history) };
+      return { headline, pictures: [], related, scene: misappliedScene(anomaly, marks, misapplied, history) };
     }
     return { headline, pictures: [], scene: hasBounds ? witnessScene(ops, marks) : undefined };
   },
 };
 export default view;
 
-/** The reads, the adds that account for them, and the adds that raced with those. The rest only add up. */
+/** The reads, the adds that account for them, the terms of the sum, and the adds that raced. */
 function misappliedScene(
-  witness: readonly number[],
+  { ops: witness, detail }: Anomaly,
   reads: readonly Mark[],
   { certainty, writes }: Misapplied,
   history: History,
@@ -82,7 +84,9 @@ function misappliedScene(
       tone: 'disputed',
     }),
   );
-  const special = [...reads, ...named];
+  const { addition } = (detail ?? {}) as Detail;
+  const terms = (addition?.ops ?? []).map((op): Mark => ({ op, note: `op ${op}, in the sum below` }));
+  const special = [...reads, ...named, ...terms];
   const rivals = witness.filter((other) =>
     writes.some(({ op }) => other < history.pairOf(op) && op < history.pairOf(other)),
   );
@@ -90,7 +94,8 @@ function misappliedScene(
   return {
     title: 'What the clients saw',
     marks: ops.map((op) => special.find((mark) => mark.op === op) ?? { op }),
-    omittedCount: witness.filter((op) => !ops.includes(op)).length,
+    omittedCount: new Set([...witness, ...(addition?.ops ?? [])].filter((op) => !ops.includes(op))).size,
+    notes: addition === undefined ? [] : [`The read as a sum: ${addition.text}.`],
     focus: writes.at(-1)?.op,
   };
 }
