@@ -6,6 +6,7 @@ import { count, parsed, type Subject, somePair } from './claims/claim.ts';
 import { effectsOf, replicaValue } from './picture-oracles.ts';
 import { isTime, type PlainOp, serversOf } from './plain-ops.ts';
 import { isRuledOut } from './red-oracle.ts';
+import { findableValues } from './register-oracle.ts';
 import { expectTrueSummary } from './summary-oracle.ts';
 
 interface Drawn {
@@ -53,6 +54,14 @@ function checkOperation({ box, lane, op }: Drawn, subject: Subject): void {
   check((/^(?:T\d+, )?process ([^,]+)/.exec(note)?.[1] ?? `${op.process}`) === `${op.process}`, note);
   const element = checkCaption(text, op);
   if (tone === 'wrong') check(isRuledOut({ op, element, note }, subject), `nothing rules out "${text}"`);
+  checkExpectation(note, op, subject);
+}
+
+function checkExpectation(note: string, op: PlainOp, { onKey }: Subject): void {
+  const stated = /^impossible: expected (.*)$/.exec(note)?.[1]?.split(/, | or /);
+  const values = stated && findableValues(op, onKey)?.map((value) => JSON.stringify(value));
+  if (values !== undefined)
+    check(values.sort().join() === stated!.sort().join(), `"${note}", but ${values.join(', ')} are possible`);
 }
 
 /** Returns the element or request that the caption is about. */

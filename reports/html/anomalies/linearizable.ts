@@ -2,9 +2,9 @@
  * Linearizability violations: the longest valid linearization, the state after each of its operations, and
  * why no operation can extend it.
  */
-import type { Anomaly, History, MismatchSide } from '../../../src/index.ts';
+import { type Anomaly, type History, type Mismatch, mismatchView } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { opText, plural, valueText } from '../format.ts';
+import { opText, plural } from '../format.ts';
 import { presenceText, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 import { MARKS_MAX, type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
@@ -35,6 +35,8 @@ const ORDER_MAX = 6;
 const NAMED_MAX = 3;
 /** A list of this length can still be compared by eye. */
 const ELEMENTS_MAX = 6;
+/** The first screen has a longer expectation in full, above the picture. */
+const EXPECTATION_CHARS_MAX = 30;
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'never-set': 'Impossible value: no operation had set it',
@@ -101,7 +103,7 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
         tone: 'wrong',
         text: differenceText(history, op, detail.differingElement),
         note: hasOtherStates
-          ? `impossible: ${expectationText(expected)}`
+          ? `impossible: ${expectationText(anomaly.mismatch)}`
           : `impossible: the state is ${state}`,
       };
     if (hasOtherStates && sources.includes(op)) return { op, note: `op ${op}, sets an expected value` };
@@ -117,10 +119,13 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
   };
 }
 
-function expectationText(side: MismatchSide | undefined): string {
-  const values = side?.kind === 'one-of' ? side.values : side?.kind === 'value' ? [side.value] : [];
-  if (values.length === 0 || values.length > ELEMENTS_MAX) return 'not an expected state';
-  return `expected ${values.map((value) => valueText(value)).join(' or ')}`;
+function expectationText(mismatch: Mismatch | undefined): string {
+  const text = mismatchView(mismatch)
+    ?.expected.map((part) => part.text)
+    .join('');
+  return text === undefined || text.length > EXPECTATION_CHARS_MAX
+    ? 'not an expected state'
+    : `expected ${text}`;
 }
 
 /** For a read of a long list: an element in which the list differs from the state, as in `read → lacks 7`. */

@@ -1,5 +1,6 @@
 /** What the swimlanes of the three main checkers show, and that their oracle rejects a false picture. */
 import { describe, expect, it } from 'vitest';
+import { counter } from '../../../checkers/counter/index.ts';
 import { crdt } from '../../../checkers/crdt/index.ts';
 import { exactlyOnce } from '../../../checkers/exactly-once/index.ts';
 import { linearizable } from '../../../checkers/linearizable/index.ts';
@@ -12,8 +13,11 @@ import { witnessOf } from '../views/witness.ts';
 
 const views = await loadViews();
 
-/** One operation per second. `stored` replaces fields of the anomaly, and `repaint` changes each mark. */
-function drawn(checker, steps, { faults = [], stored = {}, repaint = (mark) => mark } = {}) {
+/**
+ * One operation per second, unless `spans` has its times. `stored`
+ * replaces fields of the anomaly, and `repaint` changes each mark.
+ */
+function drawn(checker, steps, { spans = [], faults = [], stored = {}, repaint = (mark) => mark } = {}) {
   const history = historyOf(
     steps.map(([f, value, output = value], i) => ({
       process: 0,
@@ -22,6 +26,7 @@ function drawn(checker, steps, { faults = [], stored = {}, repaint = (mark) => m
       output,
       fromMs: 1000 * i,
       toMs: 1000 * i + 10,
+      ...spans[i],
     })),
   );
   const check = checker.check(history, contextOf());
@@ -136,6 +141,44 @@ it('a stale read has the source of its value, and the state that it contradicts'
   ]);
   expect(lanes['process 0']).toEqual(['write 1', 'write 2', 'read → 1 (wrong)']);
   expect(lanes.state.at(-1)).toBe('2');
+  verify();
+});
+
+describe('a stale read with several expected values', () => {
+  const STEPS = [
+    ['write', 1],
+    ['write', 2],
+    ['write', 3],
+    ['write', 4],
+    ['read', null, 1],
+  ];
+  const spans = [{}, {}, { process: 1, fromMs: 1005 }, { process: 2, toMs: 9000 }];
+  const verifyWith = (note?: string) =>
+    drawn(linearizable({ model: 'register' }), STEPS, {
+      spans,
+      repaint: (mark) => (mark.tone === 'wrong' && note ? { ...mark, note } : mark),
+    }).verify;
+
+  it('names those that some order allows', () => {
+    verifyWith()();
+    verifyWith('impossible: expected 2, 3 or 4')();
+  });
+
+  it.each(['2 or 3', '1, 2, 3 or 4'])('fails the oracle with %s', (values) => {
+    expect(verifyWith(`impossible: expected ${values}`)).toThrow('2, 3, 4 are possible');
+  });
+});
+
+it('a counter that is too low has every add of its sum', () => {
+  const steps = [
+    ['add', 999],
+    ['add', 950],
+    ['add', 930],
+    ['read', null, 1880],
+  ];
+  const { lanes, notes, verify } = drawn(counter({}), steps, { spans: [{}, {}, { process: 1, toMs: 9000 }] });
+  expect(lanes['process 1']).toEqual(['add 930']);
+  expect(notes).toEqual(['The read as a sum: 1880 = 950 (op 2) + 930 (op 4).']);
   verify();
 });
 
