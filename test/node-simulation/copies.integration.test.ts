@@ -97,7 +97,7 @@ describe('a write that is gone', () => {
       op(2, 0, 'write', 4711),
       ...powerFailure(['db-1', 'db-2']).slice(1),
     ]);
-    expect(text).toContain('on key 0 at T, when no other node had it and db-1 had not synced it');
+    expect(text).toContain('in a response sent at T, when no other node had it and db-1 had not synced it');
     expect(text).toContain('db-1 and db-2 lost it in a power failure at T, because the write to log was not');
     expect(text).toContain('db-3 had never received it');
     expect(diagnosis).toEqual({ stage: 'durable', defect: 'missing' });
@@ -315,7 +315,7 @@ describe('a write that shows too often', () => {
 
   it('had been rejected', async () => {
     expect(await textOfCopies('rejects', 'set')).toContain(
-      'although it was reported as failed.\ndb-2 rejected "add 4711" on key 0 at T, when',
+      'although it was reported as failed.\ndb-2 rejected "add 4711" on key 0 in a response sent at T, when',
     );
   });
 });

@@ -85,7 +85,8 @@ export class Clauses {
     const write = writeText(this.#history, suspect);
     const own = this.#history.outcomeOf(suspect.op) === 'ok' ? `acknowledged ${write}` : `rejected ${write}`;
     const what = exposure.op === suspect.op ? own : `showed ${write} to a client`;
-    return `${this.#withRole(from, sent)} ${what} at ${this.#time(sent)}${this.#site(sent)}`;
+    // The history has the later time at which the client received that response.
+    return `${this.#withRole(from, sent)} ${what} in a response sent at ${this.#time(sent)}${this.#site(sent)}`;
   }
 
   /** Which nodes had the write at its exposure. This clause continues `exposure`. */
