@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import pages from '../../../reports/sites/browse/index.ts';
 import { warningsIn } from '../../core/warnings/warning.ts';
 import { Painter } from '../../text/painter.ts';
 import { cellWarnings } from '../../text/suite/cell-warnings.ts';
@@ -52,6 +53,18 @@ function after(...nights) {
 
 const labelOf = (outcome) => failureLabel(outcome.failures[0], outcome);
 const consoleOf = (outcome) => suiteLines({ outcome, dir: 'out', page: null }, new Painter(false)).join('\n');
+
+it('labels the marks of a failure on the page, and has none after a single night', async () => {
+  const pastOf = async (outcome) => {
+    const page = await pages.render(
+      { kind: 'suite', outcome },
+      { root: '', isStatic: true, runsDir: 'runs' },
+    );
+    return /<p class="past">.*?<bdi>/s.exec(page)![0];
+  };
+  expect(await pastOf(after(['a1', fails()]))).not.toContain('✗');
+  expect(await pastOf(after(['a1', fails()], ['a2', fails()]))).toMatch(/Suite runs, the latest last:.*✗.*✗/);
+});
 
 describe('a failure that was called fixed', () => {
   const START = [

@@ -183,7 +183,8 @@ function pastOf(id: string, outcome: SuiteOutcome) {
   return (
     tracked && {
       history: historySentences(id, outcome).join(' '),
-      nights: nightsView(tracked.statuses, outcome.history!),
+      // A single mark would only repeat that the failure is on this page.
+      nights: outcome.history!.nights.length > 1 ? nightsView(tracked.statuses, outcome.history!) : null,
     }
   );
 }
