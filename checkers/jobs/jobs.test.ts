@@ -122,6 +122,15 @@ describe('jobs', () => {
     ]);
   });
 
+  it('states an ignored dependency as an order of two jobs', () => {
+    const specs = [submit('a'), submit('b', { after: ['a'] })];
+    const leases = [lease('b', 5, 6), lease('a', 7, 8)];
+    expect(check({ specs, states: { a: 'done', b: 'done' }, leases }).anomalies[0]!.mismatch).toMatchObject({
+      expected: { text: 'a succeeds, and only then b starts' },
+      observed: { text: 'b started, and a succeeded only later' },
+    });
+  });
+
   it('finds a job assigned to a worker that was already drained', () => {
     const drain = (value: number, toMs: number): OpSpec => ({
       process: 5,

@@ -5,7 +5,7 @@
  */
 import type { Mismatch } from '../../src/index.ts';
 import type { Findings } from '../lib/findings.ts';
-import { inWords, lacking, outOfRange, unequal } from '../lib/mismatch.ts';
+import { inWords, outOfRange, unequal } from '../lib/mismatch.ts';
 import type { LeaseRow, Ledger } from './ledger.ts';
 import type { Quota, Requests } from './requests.ts';
 
@@ -45,9 +45,10 @@ export function checkLeases({ requests, read, findings }: LeasesInput): void {
   accounts(read.ledger, add);
 }
 
-function describeLease({ token, node, until, ending }: LeaseRow): string {
-  const end = until === null ? 'has not ended' : `ended as ${ending} at ${until}`;
-  return `Lease ${token} on worker ${node} ${end}.`;
+/** The number of a lease is that of the ledger's event with which it began. */
+function describeLease({ job, token, node, until, ending }: LeaseRow): string {
+  const end = until === null ? 'has not ended' : `ended as ${ending} at event ${until}`;
+  return `Lease ${token}, of job ${job} on worker ${node}, began at event ${token} of the ledger and ${end}.`;
 }
 
 /** A job's next lease must not start before the previous one has ended. */
@@ -80,8 +81,15 @@ function order(leases: readonly LeaseRow[], { submissions }: Requests, add: Add)
     const message = `job ${lease.job} started before its dependency ${early} had succeeded`;
     const since = doneAt.get(early);
     const other =
-      since === undefined ? `Job ${early} never succeeded.` : `Job ${early} succeeded at ${since}.`;
-    const mismatch = lacking(`the jobs that had succeeded when job ${lease.job} started`, [early]);
+      since === undefined ? `Job ${early} never succeeded.` : `Job ${early} succeeded at event ${since}.`;
+    const mismatch = {
+      ...inWords(
+        `the order of jobs ${early} and ${lease.job}, as the scheduler's own ledger records it`,
+        `${early} succeeds, and only then ${lease.job} starts`,
+        `${lease.job} started, and ${early} ${since === undefined ? 'never succeeded' : 'succeeded only later'}`,
+      ),
+      reason: `a client submitted ${lease.job} with a dependency on ${early}`,
+    };
     add('dependency-ignored', lease, message, mismatch, [describeLease(lease), other]);
   }
 }

@@ -207,8 +207,12 @@ function faultsAgainst(history: readonly NewOp[], felt: readonly ObservedFault[]
       );
     if (untilNs !== null && other.untilNs! < untilNs)
       return wrong(
-        `is recorded as lasting until ${ms(untilNs)}, and was over at ${ms(other.untilNs!)}`,
-        outOfRange(`the recorded end of ${fault}`, { max: msOf(other.untilNs!) }, msOf(untilNs), 'ms'),
+        `is recorded as lasting until ${ms(untilNs)}, but was over at ${ms(other.untilNs!)}`,
+        inWords(
+          `the end of ${fault}`,
+          `recorded no later than ${ms(other.untilNs!)}, when the fault really ended`,
+          `recorded at ${ms(untilNs)}`,
+        ),
       );
     if (effect !== other.lost)
       return wrong(

@@ -25,6 +25,10 @@ import { type Experiment, isReport, type Report } from './report.ts';
 export { CUT, type Experiment, type ObservedFault, type Report, type SeenRequest } from './report.ts';
 
 const NAME = 'testimony';
+/** A reader would otherwise look for the experiment's nodes, faults and times in the run around it. */
+const GROUND_TRUTH =
+  'the target is itself a test harness, and its report must agree with what really happened in its ' +
+  'experiment; the nodes, faults and times here belong to that experiment, not to this run';
 
 const ANOMALY_TRAITS: AnomalyTable = {
   unrecorded: TRAITS.inconsistent,
@@ -90,7 +94,11 @@ class Archive {
       return;
     }
     for (const { type, message, mismatch } of contradictionsIn(response, experiment.lies))
-      this.#report(type, message, [index], mismatch);
+      this.#report(type, message, [index], {
+        ...mismatch,
+        subject: `${mismatch.subject}, in the tested harness's report of an experiment (op ${index})`,
+        reason: GROUND_TRUTH,
+      });
     const { node, number, ...account } = response;
     const text = JSON.stringify(account);
     const first = this.#byExperiment.get(JSON.stringify(experiment));

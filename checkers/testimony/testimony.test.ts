@@ -70,6 +70,19 @@ describe('finds', () => {
     ['wrong-verdict', { verdict: 'unknown' }],
   ])('%s', (type, change) => expect(changed(change)).toEqual([false, type]));
 
+  it('a fault that ended early, and says that it belongs to the experiment', () => {
+    const faults = report.faults.map((fault) => ({ ...fault, untilNs: fault.fromNs }));
+    const history = History.of([
+      { type: 'invoke', process: 0, f: 'experiment', value: experiment, timeNs: 0 },
+      { type: 'ok', process: 0, f: 'experiment', value: { ...report, faults }, timeNs: 1 },
+    ]);
+    expect(testimony().check(history, contextOf({})).anomalies[0]!.mismatch).toMatchObject({
+      subject: expect.stringContaining("in the tested harness's report of an experiment (op 0)"),
+      expected: { text: expect.stringContaining('when the fault really ended') },
+      reason: expect.stringContaining('not to this run'),
+    });
+  });
+
   it('process-reused', () => {
     const isRetired = ({ process }: NewOp) => typeof process === 'number' && process >= THREADS;
     const seeds = Array.from({ length: 100 }, (_, seed) => ({ seed, lies: false }));

@@ -53,6 +53,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     'work-in-vain': 'Wasted work under overload',
     'wrong-account': 'Wrong charge to a tenant',
     'wrong-end': 'A job ended without a cause',
+    'wrong-fault': 'The tested harness misreported a fault of its own experiment',
   }),
 );
 

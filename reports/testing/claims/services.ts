@@ -475,7 +475,7 @@ const HARNESSES: Claims = {
   'Process reused': ofReport(({ requests }, events) =>
     requests.some(({ process }, i) => invocations(events)[i]!.process !== process),
   ),
-  'Wrong fault': ofReport(({ history, faults }) => {
+  'The tested harness misreported a fault of its own experiment': ofReport(({ history, faults }) => {
     const cuts = (f: string) => history.filter((event) => event.f === f && event.type !== 'invoke');
     return cuts('start-cut').some(({ value, timeNs }, i) => {
       const [fault, stop] = [faults[i], cuts('stop-cut')[i]];
