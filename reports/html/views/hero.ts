@@ -71,15 +71,13 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   // The last sentence of a conclusion says what the clients saw, which a reader needs first.
   const sentences = headline === null ? [] : conclusion.map((each) => clip(each, SENTENCE_CHARS_MAX));
   const opening = (sentences.join(' ') || sentence).toLowerCase();
-  const isSuperseded = cause?.simulatedConclusion !== undefined && cause.diagnosis === undefined;
   const { faults } = isOfAnotherRun ? input.explained! : result;
   const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   return {
     verdict: verdictLabel(result.valid),
     headline,
     symptom: sentences.at(-1) ?? null,
-    // A simulated run's experiments say more than a real run's unconfirmed faults.
-    conclusion: isSuperseded ? [] : sentences.slice(0, -1),
+    conclusion: sentences.slice(0, -1),
     needsNoFault: sentences.length > 0 && faults.length === 0 && source === undefined,
     isOfAnotherRun,
     failingRound: failingRoundOf(result, isOfAnotherRun),
