@@ -163,7 +163,10 @@ async function record(
     onExtend(soFar) {
       given.onExtend?.(soFar);
       const { recoveryS } = soFar.scenario;
-      observer.note(`faultline: the system has not recovered within ${recoveryS} s, so the run continues`);
+      const reason = soFar.reasons.length === 0 ? '' : `: ${soFar.reasons[0]}`;
+      observer.note(
+        `faultline: the system has not recovered within ${recoveryS} s, so the run continues${reason}`,
+      );
       excused = recoveryBeyondPeriod({ ...soFar, scenario: withWholeRecovery(soFar.scenario) }) ?? excused;
     },
     onPhase: (activity) => tracker.phase(activity),

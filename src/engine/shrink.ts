@@ -209,8 +209,11 @@ export async function withShrunk<T>(
     const interim = new InterimResults(stateOf(first?.reproduction ?? original), areReplaysSlow);
     const report = async (best: Reproduction): Promise<void> => {
       interim.markReported(stateOf(best));
-      // A conclusion about data that is merely late would replace the true one about the original run.
-      if (recoveryNs > 0 && ((await isMerelyLate(best, recoveryNs, pool)) || pool.isOver)) return;
+      if (recoveryNs > 0) {
+        // A conclusion about data that is merely late would replace the true one about the original run.
+        const failing = await pool.firstFailing([best]);
+        if (failing === null || (await isMerelyLate(failing, recoveryNs, pool)) || pool.isOver) return;
+      }
       await onInterim?.(store(best), session);
       onSmaller(best);
     };

@@ -76,6 +76,35 @@ it('does not shrink a lost effect to one that is merely late', async () => {
   ]);
 });
 
+it('does not shrink a loss to the late write of the other side of a split brain', async () => {
+  // An early read lacks the later write. Once the brains have merged, a read lacks the earlier one.
+  const ops = [
+    op(-1, 'kill', 1),
+    op(0, 'doomed', 2),
+    op(-1, 'start', 3),
+    op(0, 'late', 4),
+    op(0, 'read', 43),
+  ];
+  const original = { ...ORIGINAL, plan: { ops, endNs: 43e9 } };
+  const firstFailing = async (candidates) => {
+    for (const [index, run] of [...candidates].entries()) {
+      const at = (name) => run.plan.ops.findIndex(({ f }) => f === name);
+      if (at('read') < 0 || at('start') < 0) continue;
+      const { timeNs } = run.plan.ops[at('read')];
+      const missing = at(timeNs - run.plan.ops[at('start')].timeNs < 20e9 ? 'late' : 'doomed');
+      const trial = { fails: true, provenNs: timeNs, witness: [missing, at('read')] };
+      if (missing >= 0) return { reproduction: run, index, trial };
+    }
+    return null;
+  };
+  const [start] = withoutRecovery(original, { witness: [1, 4] });
+  const trials = { isOver: false, firstFailing };
+  const input = { reproduction: original, start, pairs: PAIRS, simplifiers: [], trials, recoveryNs: 40e9 };
+  const { plan } = (await shrink(input)).reproduction;
+  expect(plan.ops.map(({ f }) => f)).toEqual(['kill', 'doomed', 'start', 'read']);
+  expect(plan.ops[3].timeNs - plan.ops[2].timeNs).toBeGreaterThanOrEqual(40e9);
+});
+
 it('begins with a slice of the run, and replays the original last', () => {
   const proof = { witness: [0, 7], provenNs: 140e9, leads: { slices: [[0, 1, 7]] } };
   const { slices, prefixes } = firstCandidates(ORIGINAL, proof, PAIRS);

@@ -5,7 +5,7 @@
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { withoutPeriod } from './shorten-pauses.ts';
-import { filteredTrials, type SearchTrials } from './trials.ts';
+import type { Failing, SearchTrials } from './trials.ts';
 
 /** This much of the period stays, so that nodes can restart. */
 const KEPT_NS = 2e9;
@@ -67,20 +67,35 @@ export function withRecovery(run: Reproduction, recoveryNs: number): Reproductio
   return { ...run, plan: { ...run.plan, ops: later, endNs: endNs + addedNs } };
 }
 
-/** Whether a failing run passes once it has time to recover. False if the time for trials is up. */
+/**
+ * Whether the operation that a failing run seems to have lost is found once the run has time to recover.
+ * The run may then lose another one, as the other side of a split brain does. False if the time is up.
+ */
 export async function isMerelyLate(
-  run: Reproduction,
+  { reproduction, trial }: Omit<Failing, 'index'>,
   recoveryNs: number,
   trials: SearchTrials,
 ): Promise<boolean> {
-  const patient = withRecovery(run, recoveryNs);
-  return patient !== run && (await trials.firstFailing([patient])) === null && !trials.isOver;
+  const patient = withRecovery(reproduction, recoveryNs);
+  if (patient === reproduction) return false;
+  const later = await trials.firstFailing([patient]);
+  return later === null ? !trials.isOver : later.trial.witness[0] !== trial.witness[0];
 }
 
-/** Trials in which a candidate fails only if it also does with the recovery period. */
+/**
+ * Trials of only those candidates that keep the recovery period. In a system whose data can be late, a
+ * shorter run would fail even after a fix.
+ */
 export function patientTrials(trials: SearchTrials, recoveryNs: number): SearchTrials {
-  return filteredTrials(
-    trials,
-    async ({ reproduction }) => !(await isMerelyLate(reproduction, recoveryNs, trials)) && !trials.isOver,
-  );
+  return {
+    get isOver() {
+      return trials.isOver;
+    },
+    async firstFailing(candidates): Promise<Failing | null> {
+      const all = [...candidates];
+      const patient = all.filter((run) => withRecovery(run, recoveryNs) === run);
+      const found = await trials.firstFailing(patient);
+      return found && { ...found, index: all.indexOf(patient[found.index]!) };
+    },
+  };
 }

@@ -39,9 +39,9 @@ export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
   input.onFullWaits?.();
   const isRefuted = hasShortWaits(shrunk.reproduction, reproduction)
     ? !trials.isOver
-    : recoveryNs > 0 && (await isMerelyLate(shrunk.reproduction, recoveryNs, trials));
+    : recoveryNs > 0 && (await isMerelyLate(shrunk, recoveryNs, trials));
   if (!isRefuted) return { ...shrunk, isMinimal: shrunk.isMinimal && !trials.isOver };
-  // The search has lost the bug on its way. The second one confirms each step, which takes longer.
+  // The search has lost the bug on its way. The second one keeps the full waits, which takes longer.
   const patient = recoveryNs > 0 ? patientTrials(trials, recoveryNs) : trials;
   const confirmed = await search({ ...input, trials: patient }, [...restarts, reproduction]);
   return confirmed ?? (trials.isOver ? { reproduction, trial: shrunk.trial, isMinimal: false } : null);

@@ -9,16 +9,16 @@ export function faultText(f: string, value: unknown, fault: FaultTraits = {}): s
   return [victims ? `${f} on ${victims}` : f, ...parameterTexts(fault, rest)].join('; ');
 }
 
-/** `fields` lacks the nodes and the links. The selector of the victims is omitted: the step names them. */
+/** These fields say how a fault was chosen or when the next one follows, and not what it did. */
+const GENERATOR_FIELDS: readonly string[] = ['target', 'scheduleIndex', 'shift'];
+
+/** `fields` lacks the nodes and the links. */
 export function parameterTexts(fault: FaultTraits, fields: Readonly<Record<string, unknown>>): string[] {
   if (isFaultOfKind(fault, 'crash-point') && typeof fields.before === 'string')
     return [`${crashPointText(fields)}, or else at the heal`];
   if (isFaultOfKind(fault, 'step') && typeof fields.step === 'string') return [stepText(fields)];
   return Object.entries(fields)
-    .filter(
-      ([name, value]) =>
-        !['target', 'scheduleIndex'].includes(name) && (name !== 'shape' || value !== 'given'),
-    )
+    .filter(([name, value]) => !GENERATOR_FIELDS.includes(name) && (name !== 'shape' || value !== 'given'))
     .map(([name, value]) => `${name}: ${plainText(value)}`);
 }
 
