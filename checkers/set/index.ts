@@ -16,6 +16,7 @@ import {
   type Examined,
   type History,
   NONE,
+  recipientOf,
   TRAITS,
   withExamined,
 } from '../../src/index.ts';
@@ -71,6 +72,17 @@ function check(history: History, { realtime = true }: CheckContext, skipped: Ski
   const checker = new FinalReads(history);
   for (const part of nonEmpty) checker.check(part, skipped);
   return checker.result(nonEmpty.length);
+}
+
+/** Where and when several lost adds were acknowledged, which often shows the node that lost them. */
+function extentOfLoss(history: History, adds: readonly number[]): string[] {
+  if (adds.length < 2) return [];
+  const ends = adds.map((add) => history.pairOf(add)).sort((a, b) => a - b);
+  const [first, last] = [ends[0]!, ends.at(-1)!];
+  const at = timesOf(history, [first, last]);
+  const [node, ...others] = new Set(adds.map((add) => recipientOf(history, add)));
+  const where = node === undefined || others.length > 0 ? '' : ` on ${node}`;
+  return [`The read lacks ${adds.length} elements, all added${where} from ${at(first)} to ${at(last)}.`];
 }
 
 /** A read, and the multiplicity of each element in it, by code. */
@@ -134,13 +146,18 @@ class FinalReads {
 
   /** Returns how many missing elements were not definitely present at the read's invocation. */
   #checkLosses(part: SetPart, final: FinalRead): number {
+    const history = this.#history;
+    const lost: number[] = [];
     let late = 0;
     for (let code = 0; code < part.okAdd.length; code++) {
       const add = part.okAdd[code]!;
       if (add === NONE || final.times.has(code)) continue;
-      if (this.#history.pairOf(add) > final.read) late++;
-      else this.#findings.add('lost', () => this.#lost({ part, add, read: final.read }));
+      if (history.pairOf(add) > final.read) late++;
+      else lost.push(add);
     }
+    const extent = extentOfLoss(history, lost);
+    for (const add of lost)
+      this.#findings.add('lost', () => this.#lost({ part, add, read: final.read, extent }));
     return late;
   }
 
@@ -148,8 +165,9 @@ class FinalReads {
     readonly part: SetPart;
     readonly add: number;
     readonly read: number;
+    readonly extent: readonly string[];
   }): Omit<Anomaly, 'type'> {
-    const { part, add, read } = loss;
+    const { part, add, read, extent } = loss;
     const history = this.#history;
     const element = history.valueAt(add);
     const text = formatValue(element);
@@ -171,6 +189,7 @@ class FinalReads {
         `Operation ${add}, the add of ${text}, completed at ${at(done)}.`,
         `Operation ${read}, a read, began at ${at(read)}, and does not show ${text}.`,
         'Elements are never removed, and no successful read began later.',
+        ...extent,
       ],
       ops: inOrder([add, read]),
       ...(part.key === undefined ? {} : { key: part.key }),

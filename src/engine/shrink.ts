@@ -65,6 +65,8 @@ import { cutoffOf, TimeBudget } from './time-budget.ts';
 const RECORDING_RESERVE = { factor: 4, shareMax: 0.7 };
 /** Trials with short waits get this share of the search, so that their result can still be confirmed. */
 const SHORT_WAITS_SHARE = 0.8;
+const RESTART_NOTICE =
+  'the smallest run so far shows only a delay, so shrinking starts again and keeps the full recovery period';
 /**
  * Recording a run with more operations could take the whole budget. A time limit would make the search depend
  * on the machine's speed, and a repeated command could then not continue it.
@@ -222,6 +224,7 @@ export async function withShrunk<T>(
       start: first?.reproduction,
       restarts: prefixes.filter((run) => !hasShortWaits(run, original)),
       onFullWaits: () => pool.continueUntil(search.signal()),
+      onRestart: () => observer.note(RESTART_NOTICE),
       firstViolation: violation,
       ...plugins,
       areReplaysSlow,

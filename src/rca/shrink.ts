@@ -22,6 +22,8 @@ export interface ShrinkInput extends ShrinkerInput {
   readonly firstViolation?: Failure | undefined;
   /** Called when the trials with shortened waits have ended. It may grant time for their confirmation. */
   onFullWaits?(): void;
+  /** Called when the result has not been confirmed, and the second search begins. */
+  onRestart?(): void;
 }
 
 export interface Shrunk {
@@ -42,6 +44,7 @@ export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
     : recoveryNs > 0 && (await isMerelyLate(shrunk, recoveryNs, trials));
   if (!isRefuted) return { ...shrunk, isMinimal: shrunk.isMinimal && !trials.isOver };
   // The search has lost the bug on its way. The second one keeps the full waits, which takes longer.
+  if (!trials.isOver) input.onRestart?.();
   const patient = recoveryNs > 0 ? patientTrials(trials, recoveryNs) : trials;
   const confirmed = await search({ ...input, trials: patient }, [...restarts, reproduction]);
   return confirmed ?? (trials.isOver ? { reproduction, trial: shrunk.trial, isMinimal: false } : null);

@@ -9,6 +9,7 @@ import { isStepFault } from '../core/faults/protocol-step.ts';
 import { isClientErrorLine } from '../core/harness-lines.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { recipientOf } from '../core/history/recipient.ts';
+import { startsOfBursts } from '../core/log-bursts.ts';
 import { withMessagesFolded } from '../core/log-messages.ts';
 import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
@@ -89,14 +90,12 @@ function operationRows(history: History, invocation: number): DiagramRow[] {
   return rows.map((each) => ({ ...each, isWitness: true }));
 }
 
-/** Of too many lines, those that show how it began and how it ended. */
 function logRows(groups: readonly LogGroup[]): DiagramRow[] {
-  const excess = Math.max(0, groups.length - LINES_MAX);
-  const rows = groups.map(({ node, timeNs, text, count }) => {
+  const shown = startsOfBursts(groups, LINES_MAX, ({ node, timeNs }) => ({ node, atMs: timeNs / 1e6 }));
+  return shown.map(({ node, timeNs, text, count }) => {
     const times = count === 1 ? '' : `(${count} times) `;
     return row('said', timeNs / 1e6, [node], times + logText(text));
   });
-  return rows.toSpliced(LINES_MAX / 2, excess);
 }
 
 /** Without the time, which the row has already, and fields that say little. */

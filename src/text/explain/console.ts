@@ -1,5 +1,7 @@
 /** The console output of `explain` and `shrink`: the conclusion, its evidence, and what to do next. */
+
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { startsOfBursts } from '../../core/log-bursts.ts';
 import { withKnownCauseFirst } from '../../views/best-cause.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Cause, DiagramRow } from '../../views/report.ts';
@@ -55,12 +57,18 @@ export function otherCauseSentences(original: readonly string[] | undefined): st
   return original ? ['This cause was recognized only in the run before shrinking.', ...original] : [];
 }
 
-/** A long timeline keeps its witness and then its faults, and fills the remaining rows from its end. */
+/** A long timeline keeps its witness and then its faults, and fills the remaining rows with others. */
 export function timelineLines({ steps, story }: Pick<Cause, 'steps' | 'story'>, report?: string): string[] {
   if (steps !== undefined) return runStepLines(steps, report);
   const { rows } = story;
   const rankOf = ({ isWitness, kind }: DiagramRow) => (isWitness ? 2 : Number(kind === 'fault'));
-  const shown = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(-ROWS_MAX));
+  const logged = rows.filter((row) => row.kind === 'said' && rankOf(row) === 0);
+  const others = rows.filter((row) => !logged.includes(row)).sort((a, b) => rankOf(a) - rankOf(b));
+  const lines = startsOfBursts(logged, ROWS_MAX - others.length, ({ lanes, atMs }) => ({
+    node: lanes[0],
+    atMs,
+  }));
+  const shown = new Set([...others.slice(-ROWS_MAX), ...lines]);
   const omitted = rows.length - shown.size;
   return [
     ...rowLines(rows.filter((row) => shown.has(row))),
