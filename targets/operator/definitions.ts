@@ -50,7 +50,7 @@ const CLUSTER = fields(['size', 'version'], {
     default: 120,
   }),
   paused: flag('The operator touches nothing.'),
-  deletionProtection: flag('If it is deleted, it runs on until this is taken back.'),
+  deletionProtection: flag('If true, a deleted cluster keeps running until this field is unset.'),
   restoreFrom: text('The DatabaseBackup that it begins with; only when it is made.'),
   backups: fields(['everySeconds', 'keep'], {
     everySeconds: integer('So often a backup is due.'),

@@ -89,7 +89,7 @@ spec:
                   description: The operator touches nothing.
                 deletionProtection:
                   type: boolean
-                  description: If it is deleted, it runs on until this is taken back.
+                  description: If true, a deleted cluster keeps running until this field is unset.
                 restoreFrom:
                   type: string
                   description: The DatabaseBackup that it begins with; only when it is made.

@@ -372,7 +372,7 @@ export const RECIPES: readonly Recipe[] = [
   REPEATED_FAULTS_RECIPE,
   {
     name: 'brief-faults',
-    summary: 'Each nemesis that crashes no node in turn, at a brief pace',
+    summary: 'One nemesis per seed, except crashes and broken connections, at a brief pace',
     finds: 'Wrong error handling, and trust in the clock',
     decides: ['timing'],
     servesPace: 'brief',
