@@ -26,7 +26,7 @@ const IF_LOG =
 /** A store under `mayChange` keeps the records of the check, and the run would then be refused. */
 export const IF_NO_STORE = [
   'This workload must start without data, so its store cannot be a file of yours.',
-  'For a file that is not a store, read "Your own files" in docs/reference/target-files.md.',
+  'For a file that is not a store, read "Your own files" in docs/reference/safety.md.',
 ] as const;
 /** Reading more than this to recognize a growing log would delay the start by seconds. */
 const LOG_BYTES_MAX = 2 ** 30;
