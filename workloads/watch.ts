@@ -4,6 +4,10 @@
  * revision or at a future one, and a few watches rewind. Old revisions are compacted continuously, so a
  * delayed watcher finds that it has missed some.
  *
+ * A described client keeps its stream open from one watch to the next. An update that times out ends its
+ * process, and that stream with it. On each node, every second thread therefore only watches, so that some
+ * streams last through a fault.
+ *
  * At the end one process per node watches all keys from the beginning up to the last revision. Any change
  * that it does not receive was lost.
  */
@@ -34,6 +38,10 @@ const KEYS = 8;
 const WATCH_RATIO = 0.5;
 /** The fraction of watches that rewind instead of resuming. */
 const REWIND_RATIO = 0.03;
+/** The fraction of watches among the operations of other threads, if some threads only watch. */
+const MIXED_WATCH_RATIO = 0.2;
+/** The fraction of watches with which a thread that only watches starts over, as a new process would. */
+const RESTART_RATIO = 0.01;
 const READ_RATIO = 0.04;
 const COMPACT_RATIO = 0.05;
 /** A compaction retains at most this many revisions. */
@@ -54,6 +62,9 @@ interface Watcher {
 interface State extends Updates {
   /** The highest revision that any client has observed. */
   readonly latest: number;
+  readonly lacksCompaction: boolean;
+  /** Set if some threads only watch. Consecutive threads use different nodes. */
+  readonly nodeCount: number | undefined;
   /** By thread. */
   readonly watchers: readonly (Watcher | undefined)[];
 }
@@ -70,18 +81,23 @@ class Operations implements Generator {
     if (!Array.isArray(step)) return step;
     const [op] = step;
     const { random } = context;
-    const { latest } = this.#state;
-    if (random.chance(WATCH_RATIO)) {
+    const { latest, lacksCompaction, nodeCount } = this.#state;
+    if (this.#onlyWatches(op.thread) || random.chance(nodeCount ? MIXED_WATCH_RATIO : WATCH_RATIO)) {
       const watcher = this.#watcher(op.thread, context);
       const { from, key } = watcher;
       const value = key === undefined ? { from } : { from, key };
       return [{ ...op, value }, this.#withWatcher(op.thread, watcher)];
     }
     if (random.chance(READ_RATIO)) return [{ ...op, f: 'read' }, this];
-    if (random.chance(COMPACT_RATIO))
+    if (!lacksCompaction && random.chance(COMPACT_RATIO))
       return [{ ...op, f: 'compact', value: Math.max(0, latest - random.int(RETAINED_MAX)) }, this];
     const { invocation, written } = nextUpdate(this.#state, random);
     return [{ ...op, ...invocation }, new Operations({ ...this.#state, written })];
+  }
+
+  #onlyWatches(thread: number): boolean {
+    const { nodeCount } = this.#state;
+    return nodeCount !== undefined && Math.floor(thread / nodeCount) % 2 === 1;
   }
 
   #watcher(thread: number, context: Context): Watcher {
@@ -89,8 +105,11 @@ class Operations implements Generator {
     const { random } = context;
     const process = context.processOf(thread);
     const known = watchers[thread];
-    if (known?.process === process)
-      return random.chance(REWIND_RATIO) ? { ...known, from: random.int(latest + 1) } : known;
+    if (known?.process === process) {
+      if (!this.#onlyWatches(thread))
+        return random.chance(REWIND_RATIO) ? { ...known, from: random.int(latest + 1) } : known;
+      if (!random.chance(RESTART_RATIO)) return known;
+    }
     const from = random.chance(0.5) ? 0 : latest + 1 + random.int(AHEAD_MAX);
     return { process, key: random.chance(0.5) ? random.int(keyCount) : undefined, from };
   }
@@ -169,6 +188,20 @@ function keyCountOf({ keyCount }: WorkloadOptions): number {
   return keyCount > 0 ? keyCount : KEYS;
 }
 
+function initialState(options: WorkloadOptions): State {
+  const { feed, omittedFunctions = [], nodeCount, concurrency } = options;
+  return {
+    keyCount: keyCountOf(options),
+    written: 0,
+    latest: 0,
+    watchers: [],
+    lacksDeletes: omittedFunctions.includes('delete'),
+    lacksCompaction: omittedFunctions.includes('compact'),
+    lacksTransactions: feed?.hasTransactions === false,
+    nodeCount: feed !== undefined && concurrency > nodeCount ? nodeCount : undefined,
+  };
+}
+
 const watch: Workload = {
   name: 'watch',
   summary: 'a change feed delivers each change once and in order, and resumes without gaps',
@@ -200,8 +233,7 @@ const watch: Workload = {
       doc: 'Allows the changes up to this revision to be discarded. The keys keep their values.',
     },
   ],
-  generator: (options) =>
-    new Operations({ keyCount: keyCountOf(options), written: 0, latest: 0, watchers: [] }),
+  generator: (options) => new Operations(initialState(options)),
   finalGenerator(options) {
     const all = eachProcess(new WatchToEnd({ from: 0, notBeforeNs: 0, isInFlight: false }));
     // Consecutive threads use different nodes.

@@ -37,3 +37,47 @@ clients:
         result: kvs[0].value
         decode: base64
         notFound: { body: { kvs: null } }
+  watch:
+    # The keys are w/0, w/1 and so on. In base64, their range is from dy8= (w/) to dzA= (w0).
+    keyPrefix: w/
+    http:
+      write:
+        request: POST /v3/kv/txn
+        each: { request_put: { key: '{key|base64}', value: '{value|base64}' } }
+        json: { success: '{writes}' }
+        result: header.revision
+      delete:
+        request: POST /v3/kv/deleterange
+        json: { key: '{key|base64}' }
+        result: header.revision
+        notFound: { body: { deleted: null } }
+      read:
+        request: POST /v3/kv/range
+        json: { key: dy8=, range_end: dzA= }
+        result: header.revision
+        changes: { at: kvs, key: key, value: value, revision: mod_revision, decode: base64 }
+      compact:
+        request: POST /v3/kv/compaction
+        json: { revision: '{revision}' }
+        ok: { status: 400, contains: has been compacted }
+      watch:
+        stream: websocket
+        request: GET /v3/watch
+        json: { create_request: { key: dy8=, range_end: dzA=, start_revision: '{from}', progress_notify: true } }
+        oneKey:
+          json: { create_request: { key: '{key|base64}', start_revision: '{from}', progress_notify: true } }
+        changes:
+          at: result.events
+          key: kv.key
+          value: kv.value
+          revision: kv.mod_revision
+          decode: base64
+          deleted: { body: { type: DELETE } }
+        compacted:
+          when: { not: { body: { result: { compact_revision: null } } } }
+          oldest: result.compact_revision
+        closed: [{ body: { result: { canceled: true } } }, { body: { result: null } }]
+        progress:
+          when: { body: { result: { created: null, events: null } } }
+          revision: result.header.revision
+          send: { progress_request: {} }

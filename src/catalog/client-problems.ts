@@ -10,6 +10,7 @@ import { dottedPath, findProblem, type Path, type Problem } from '../core/schema
 import type { ClientDescription } from '../target/client-description.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import { DESCRIPTIONS } from './client-schema.ts';
+import { feedProblems } from './feed-problems.ts';
 import { resourcesProblems } from './resource-problems.ts';
 import {
   hasBare5xx,
@@ -99,6 +100,7 @@ function* problemsOf(
     );
   }
   yield* operationProblems(workload, sections, [...globals, ...saved], at);
+  if (workload === 'watch') for (const section of sections) yield* feedProblems(section, at);
   if (workload !== 'resources') return;
   if (sections.length > 1) yield problemAt(at, 'must have only one protocol');
   const section = sections[0]!;
@@ -125,7 +127,7 @@ function* operationProblems(
   const hasKeys =
     hasFixedKeys &&
     sections.some((each) => [...each.operations.keys()].some((f) => usedBy(each, f).includes('key')));
-  for (const [f, { needs, isOptional }] of Object.entries<Contract>(operations)) {
+  for (const [f, { needs, allows = [], isOptional }] of Object.entries<Contract>(operations)) {
     const [section, other] = sections.filter((each) => each.operations.has(f));
     if (section === undefined) {
       const all = Object.keys(operations).join(', ');
@@ -139,7 +141,7 @@ function* operationProblems(
     const path = [...at, section.protocol];
     if (other !== undefined)
       yield problemAt([...at, other.protocol, f], `is described under "${section.protocol}" already`);
-    yield* stepsProblems(section, f, [...needs, ...(hasFixedKeys ? ['key'] : []), ...known], path);
+    yield* stepsProblems(section, f, [...needs, ...allows, ...(hasFixedKeys ? ['key'] : []), ...known], path);
     const unused = [...needs, ...(hasKeys ? ['key'] : [])].find((name) => !usedBy(section, f).includes(name));
     if (unused !== undefined) yield problemAt([...path, f], `must use {${unused}}`);
   }

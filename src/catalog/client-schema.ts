@@ -13,6 +13,7 @@ import type {
   ResponsePattern,
   TlsDescription,
 } from '../target/client-description.ts';
+import type { ChangeMapping } from '../target/feed-description.ts';
 import type { ResourceDescription } from '../target/resource-description.ts';
 
 /** A schema for every field of `T`: adding a field to the type without one is a compile error. */
@@ -85,20 +86,9 @@ function stepsOf(own: v.ObjectEntries, noun: string): v.GenericSchema {
 const json = v.optional(v.unknown());
 const body = v.optional(v.string(QUOTE));
 const variables = v.optional(v.union([text, v.record(v.string(), v.unknown())], 'an object'));
-const HTTP_STEPS = stepsOf(
-  {
-    request: optionalText,
-    graphql: optionalText,
-    variables,
-    query: fields,
-    headers: fields,
-    json,
-    form: fields,
-    body,
-    proxyMayRepeat: v.optional(flag),
-  },
-  'a request',
-);
+const HTTP_REQUEST = { request: optionalText, query: fields, headers: fields, json, form: fields, body };
+const HTTP_STEP = { ...HTTP_REQUEST, graphql: optionalText, variables, proxyMayRepeat: v.optional(flag) };
+const HTTP_STEPS = stepsOf(HTTP_STEP, 'a request');
 const TLS = strictFields({
   ca: optionalText,
   serverName: optionalText,
@@ -205,6 +195,35 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
   return { resources, accept, guessed: v.optional(flag) };
 }
 
+const CHANGES = strictFields({
+  at: optionalText,
+  key: text,
+  value: text,
+  revision: text,
+  decode: RESULT.decode,
+  deleted: condition,
+} satisfies Fields<ChangeMapping>);
+
+/** The operations of `watch` that have fields of their own. `opening` has those that open a stream. */
+function feedOperations(step: v.ObjectEntries, opening: v.ObjectEntries, oneKey: v.ObjectEntries) {
+  const watch = strictFields({
+    ...opening,
+    oneKey: v.optional(strictFields(oneKey)),
+    changes: CHANGES,
+    progress: v.optional(strictFields({ when: CONDITION, revision: text, send: json })),
+    compacted: v.optional(strictFields({ when: CONDITION, oldest: optionalText, through: optionalText })),
+    closed: condition,
+  });
+  return {
+    write: stepsOf({ ...step, each: json }, 'a request'),
+    read: stepsOf({ ...step, changes: v.optional(CHANGES) }, 'a request'),
+    watch: v.optional(watch),
+  };
+}
+
+const stream = v.picklist(['json-lines', 'sse', 'websocket'], 'json-lines, sse or websocket');
+const HTTP_FEED = feedOperations(HTTP_STEP, { ...HTTP_REQUEST, request: text, stream }, HTTP_REQUEST);
+
 function schemaOf(workload: string): v.GenericSchema {
   const section = (steps: v.GenericSchema, own: v.ObjectEntries) => {
     const names = [...Object.keys(CONTRACTS[workload]!.operations), 'setUp', 'afterStart'];
@@ -222,6 +241,10 @@ function schemaOf(workload: string): v.GenericSchema {
   const check = v.optional(flag);
   // Only SQL can run the operations of `append` as one transaction.
   if (workload === 'append') return strictFields({ postgres: sql, mysql: sql, check });
+  if (workload === 'watch') {
+    const options = { keyPrefix: optionalText, firstRevision: v.optional(integerFrom(0)), check };
+    return strictFields({ http: section(HTTP_STEPS, { ...HTTP_OPTIONS, ...HTTP_FEED }), ...options });
+  }
   const http = section(HTTP_STEPS, HTTP_OPTIONS);
   if (workload === 'resources') return strictFields({ http, postgres: sql, mysql: sql, check });
   const redis = section(REDIS_STEPS, { database: v.optional(integerFrom(0)) });

@@ -85,13 +85,14 @@ export class SessionClient implements AsyncClient {
   }
 
   close(): void {
+    this.#session.feeds?.release(this.#link);
     this.#link.close();
   }
 
   async #perform(op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
-    const { resources, pipeline, misses } = this.#session;
+    const { resources, feeds, pipeline, misses } = this.#session;
     if (resources !== undefined) return resources.perform(this.#link, op, { signal });
-    const attempt = await pipeline.perform(this.#link, op, { signal });
+    const attempt = await (feeds ?? pipeline).perform(this.#link, op, { signal });
     const learning = misses.learnAfter(attempt, () => new Link(this.#session, this.#link.node));
     if (learning !== undefined) await learning;
     return withProvenOutcome(
@@ -112,6 +113,7 @@ export class SessionClient implements AsyncClient {
     try {
       return { type: 'ok', value: await check(links) };
     } finally {
+      for (const link of links) this.#session.feeds?.release(link);
       for (const link of others) link.close();
     }
   }

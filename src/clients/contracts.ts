@@ -10,6 +10,7 @@ export type ResultKind =
   | 'message'
   | 'effects'
   | 'list'
+  | 'revision'
   | 'record'
   | 'records';
 
@@ -21,7 +22,9 @@ export function isListKind(kind: ResultKind | undefined): boolean {
 export interface Contract {
   /** The placeholders that its requests must use. */
   readonly needs: readonly string[];
-  /** Absent if it returns nothing. */
+  /** Further placeholders that they may use. */
+  readonly allows?: readonly string[];
+  /** Absent if it returns nothing, or if `feeds/` finds its result. */
   readonly result?: ResultKind;
   readonly isOptional?: true;
 }
@@ -57,6 +60,15 @@ export const CONTRACTS: Readonly<Record<string, WorkloadContract>> = {
   queue: { operations: { enqueue: { needs: ['value'] }, dequeue: { needs: [], result: 'message' } } },
   effects: { operations: { submit: { needs: ['value'] }, effects: { needs: [], result: 'effects' } } },
   append: { operations: { append: { needs: ['key', 'value'] }, read: { needs: ['key'], result: 'list' } } },
+  watch: {
+    operations: {
+      write: { needs: ['key', 'value'], allows: ['writes'] },
+      delete: { needs: ['key'], isOptional: true },
+      read: { needs: [] },
+      compact: { needs: ['revision'], isOptional: true },
+      watch: { needs: [], allows: ['from', 'after', 'key'] },
+    },
+  },
   // Each resource has operations of its own; see resources/descriptions.ts.
   resources: { operations: {} },
 };

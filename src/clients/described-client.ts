@@ -4,6 +4,7 @@ import type { ClientDescription } from '../target/client-description.ts';
 import { type DescribedClient, isClientDescription } from '../target/described-client.ts';
 import type { GivenClients, ServerClient, ServerClientFactory, ServerNode } from '../target/server-target.ts';
 import { CONTRACTS } from './contracts.ts';
+import { hasTransactions } from './feeds/feed-client.ts';
 import { waitsMsOf } from './pipeline.ts';
 import { PROTOCOLS } from './protocols.ts';
 import { givenResources, resourceWaitsMs } from './resources/descriptions.ts';
@@ -40,6 +41,7 @@ function factoryOf(
     resources: workload === 'resources' ? givenResources(sections[0]!) : undefined,
     waitsMs: workload === 'resources' ? resourceWaitsMs(sections[0]!) : waitsMsOf(description, sections),
     hasOneKey: CONTRACTS[workload]!.hasFixedKeys === true && !sections.some(namesKey),
+    feed: workload === 'watch' ? { hasTransactions: hasTransactions(sections) } : undefined,
     isAtLeastOnce: atLeastOnce,
     omittedFunctions: Object.keys(CONTRACTS[workload]!.operations).filter(
       (f) => !sections.some(({ operations }) => operations.has(f)),

@@ -248,7 +248,7 @@ export function notConnected(error: unknown): Completion {
   return { type: 'fail', error: 'connection-refused', message: `no connection: ${messageOf(error)}` };
 }
 
-function completionOf(error: unknown): Completion {
+export function completionOf(error: unknown): Completion {
   const message = messageOf(error);
   if (error instanceof NotSent) return notConnected(error);
   if (error instanceof Obstacle) return { type: 'info', error: error.code, message };

@@ -5,6 +5,7 @@
 import type { Completion, Invocation } from '../core/history/op.ts';
 import { parseDuration } from '../core/quantity.ts';
 import type { ClientDescription } from '../target/client-description.ts';
+import { WATCH_WAIT_MS } from './feeds/feed-client.ts';
 import type { Attempt, Limits, Link } from './link.ts';
 import { pollingMs } from './polling.ts';
 import type { Section } from './sections.ts';
@@ -41,6 +42,8 @@ export function waitsMsOf(
   return {
     ...polling,
     effects: patienceMsOf(description) + BACKLOG_MS_MAX + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
+    // A watch waits again if it has to replace its stream.
+    ...('watch' in polling && { watch: 2 * WATCH_WAIT_MS }),
     dequeue: dequeueMs + (polling.dequeue ?? 0),
   };
 }

@@ -13,11 +13,13 @@ import type {
   SqlDescription,
   SqlStep,
 } from '../target/client-description.ts';
+import type { FeedFields } from '../target/feed-description.ts';
 import type { Attempt } from './link.ts';
+import type { Stream, StreamListener } from './stream.ts';
 import type { Variables } from './template.ts';
 
 /** A step of any protocol. The schema has ensured that it has the fields of its own. */
-export type Step = Partial<HttpStep & GraphqlStep & SqlStep & RedisStep & MessageStep> & {
+export type Step = Partial<HttpStep & GraphqlStep & SqlStep & RedisStep & MessageStep & FeedFields> & {
   /** The protocol's conditions. Unlike those of the description, they say nothing about earlier steps. */
   readonly defaults?: ResponseMapping | undefined;
   /** A URL from a response. It replaces the path and the query of `request`. */
@@ -60,6 +62,8 @@ export interface Connection {
   /** False once it is known to be broken. */
   readonly isOpen: boolean;
   request(step: Step, variables: Variables): Request;
+  /** Present if the protocol can carry a change feed. The connection then serves nothing else. */
+  openStream?(step: Step, variables: Variables, listener: StreamListener): Stream;
   /** Runs the steps of one operation. `work` may be undone only if `isTransaction` is true. */
   atomically?(
     steps: readonly Step[],

@@ -7,6 +7,7 @@ import type { ServerAddress, ServerNode } from '../target/server-target.ts';
 import { runAfterStart } from './after-start.ts';
 import { SessionClient } from './client.ts';
 import { CONTRACTS, FIXED_KEYS, type ResultKind } from './contracts.ts';
+import { FeedClient } from './feeds/feed-client.ts';
 import { OwnMisses } from './http/own-misses.ts';
 import { SessionExpiry } from './http/session-expiry.ts';
 import { type Attempt, Link } from './link.ts';
@@ -39,6 +40,8 @@ export class Session implements ClientSession {
   readonly pipeline: Pipeline;
   /** Only the workload `resources` has this part. */
   readonly resources: ResourceSession | undefined;
+  /** Only the workload `watch` has this part. */
+  readonly feeds: FeedClient | undefined;
   /** The keys of a workload with fixed keys. */
   readonly keys: readonly number[];
   /** The nodes that clients connect to, once `setUp` has been called. */
@@ -59,6 +62,7 @@ export class Session implements ClientSession {
     this.#secrets = new Secrets(mapping.description);
     this.keys = Array.from({ length: options.keyCount || FIXED_KEYS }, (_, key) => key);
     this.resources = mapping.workload === 'resources' ? new ResourceSession(this, options) : undefined;
+    this.feeds = mapping.workload === 'watch' ? new FeedClient(this) : undefined;
     this.expiry = new SessionExpiry(this.resources !== undefined);
     this.#setUp = new SetUp(this);
   }

@@ -41,6 +41,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly omittedFunctions?: readonly string[];
   /** Set if the description of the client says that a write must not be sent again. */
   readonly repeats?: false;
+  /** Set if a described client keeps a stream open across watches. Its store may lack multi-key writes. */
+  readonly feed?: { readonly hasTransactions: boolean };
   /** The resources that the description of the client has. */
   readonly resources?: readonly ResourceShape[];
   /** Seconds of load with faults. */

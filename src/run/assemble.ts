@@ -80,10 +80,11 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   }
   if (target.plugin.kind === 'maelstrom') checkProgram(target.plugin.maelstrom);
   const checkers = await checkersOf(scenario, catalog);
-  const { omittedFunctions, description } = describedClientOf(target.plugin, workload.name) ?? {};
+  const { omittedFunctions, description, feed } = describedClientOf(target.plugin, workload.name) ?? {};
   const workloadOptions = {
     ...workloadOptionsOf(scenario),
     ...(omittedFunctions && { omittedFunctions }),
+    ...(feed && { feed }),
     ...(description?.repeats === false && { repeats: description.repeats }),
   };
   return {

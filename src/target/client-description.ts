@@ -1,4 +1,5 @@
 /** A client as plain data, the same in TypeScript and YAML. See docs/reference/client-descriptions.md. */
+import type { FeedFields } from './feed-description.ts';
 import type { ResourceSection } from './resource-description.ts';
 
 type Scalar = string | number | boolean;
@@ -64,7 +65,7 @@ export interface ResponseMapping {
 }
 
 /** One HTTP request. */
-export interface HttpStep extends ResponseMapping {
+export interface HttpStep extends ResponseMapping, FeedFields {
   /** The method and the path, as in `POST /accounts/{key}`. */
   readonly request: string;
   readonly query?: Fields;
@@ -113,7 +114,10 @@ export type OperationName =
   | 'dequeue'
   | 'submit'
   | 'effects'
-  | 'append';
+  | 'append'
+  | 'delete'
+  | 'compact'
+  | 'watch';
 
 type Operations<Step> = { readonly [Name in OperationName | 'setUp' | 'afterStart']?: Steps<Step> };
 
@@ -215,6 +219,10 @@ export interface ClientDescription {
   readonly atLeastOnce?: boolean;
   /** False makes `set` and `effects` send each value only once, as a plain append needs. Default: true. */
   readonly repeats?: boolean;
+  /** For `watch`: the text before the number in `{key}`. Keys of any other form are ignored. */
+  readonly keyPrefix?: string;
+  /** For `watch`: the revision at which a watch of the whole history starts. Default: 1. */
+  readonly firstRevision?: number;
   /** False skips the sequential run that checks this description. */
   readonly check?: boolean;
 }

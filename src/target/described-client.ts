@@ -90,6 +90,8 @@ export interface DescribedClient {
   /** The requests name no key, so the system has only one. */
   readonly hasOneKey: boolean;
   readonly isAtLeastOnce: boolean;
+  /** Set for the workload `watch`. */
+  readonly feed?: { readonly hasTransactions: boolean } | undefined;
   /** The optional functions that it leaves out. */
   readonly omittedFunctions: readonly string[];
   /** Throws `BadInputError` if a library or an environment variable is missing, or TLS cannot be used. */

@@ -30,7 +30,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   esbuild: { home: /^src\/(catalog[./]|runtimes\/node\/loader\/)/, heavy: true },
   '@jridgewell/sourcemap-codec': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
   'import-meta-resolve': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
-  ws: { home: /^src\/runtimes\/node\/net\/websocket\.ts$/, heavy: true },
+  ws: { home: /^src\/(runtimes\/node\/net\/websocket|clients\/http\/streams)\.ts$/, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
   '@kubernetes/client-node': { home: /^(targets\/operator|src\/deployments)\/kubernetes\//, heavy: true },
   'http-link-header': { home: /^src\/clients\//, heavy: true },

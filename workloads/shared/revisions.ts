@@ -10,6 +10,9 @@ export interface Updates {
   readonly keyCount: number;
   /** The number of values written so far. Each value is a unique integer. */
   readonly written: number;
+  /** What the store cannot do. */
+  readonly lacksDeletes?: boolean;
+  readonly lacksTransactions?: boolean;
 }
 
 export interface Update {
@@ -18,10 +21,12 @@ export interface Update {
 }
 
 /** Deletes a key, or writes one or several. */
-export function nextUpdate({ keyCount, written }: Updates, random: Random): Update {
+export function nextUpdate(updates: Updates, random: Random): Update {
+  const { keyCount, written, lacksDeletes, lacksTransactions } = updates;
   const key = random.int(keyCount);
-  if (random.chance(DELETE_RATIO)) return { invocation: { f: 'delete', value: key }, written };
-  const isSeveral = random.chance(SEVERAL_RATIO);
+  if (!lacksDeletes && random.chance(DELETE_RATIO))
+    return { invocation: { f: 'delete', value: key }, written };
+  const isSeveral = !lacksTransactions && random.chance(SEVERAL_RATIO);
   const count = Math.min(keyCount, isSeveral ? 2 + random.int(SEVERAL_MAX - 1) : 1);
   const value = Array.from({ length: count }, (_, i) => [(key + i) % keyCount, written + i]);
   return { invocation: { f: 'write', value }, written: written + count };

@@ -52,9 +52,14 @@ export class Dialogue {
     this.#signal = signal;
   }
 
-  /** Whether the description allows the same write to be sent twice. */
+  /** The link to the node that has served the latest operation. */
+  get link(): Link {
+    return this.#links[0]!;
+  }
+
+  /** Whether the description allows the same write to be sent twice. In a feed, both would show. */
   get mayRepeat(): boolean {
-    return this.session.mapping.description.repeats !== false;
+    return this.session.mapping.description.repeats !== false && this.session.feeds === undefined;
   }
 
   /** Sends an operation that changes the state. By default it must succeed. */
@@ -148,7 +153,7 @@ export class Dialogue {
     const deadlineMs = nowMs() + WARM_UP_MS;
     const limits = { signal: this.#signal, timeoutMs: REQUEST_TIMEOUT_MS };
     for (let wasUncertain = false; ; await sleep(RETRY_MS)) {
-      const attempt = await this.session.pipeline.perform(this.#links[0]!, op, limits);
+      const attempt = await (this.session.feeds ?? this.session.pipeline).perform(this.link, op, limits);
       const { completion } = attempt;
       if (this.#signal?.aborted || completion === STILL_GROWING) throw new Ended(null);
       // The link has waited as long as it may, and the real run reports the limit.
@@ -211,6 +216,7 @@ function resultOf({ f }: Invocation, { value }: Completion): unknown {
 
 /** Whether writes of the workload can have caused the result. Any other is a mistake of the mapping. */
 function isData(workload: string, result: unknown): boolean {
+  if (workload === 'watch') return ((result as { items?: unknown[] } | null)?.items ?? []).length > 0;
   const items = workload === 'bank' ? Object.values(result ?? {}) : [result].flat(2);
   if (items.length === 0 || !items.every(Number.isInteger)) return false;
   if (workload !== 'bank') return workload !== 'counter' || result !== 0;

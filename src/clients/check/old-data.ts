@@ -15,7 +15,7 @@ function readsOf({ mapping: { workload }, keys }: Session): Invocation[] {
   if (workload === 'append') return growing.map((key) => ({ f: 'txn', value: [['r', key, null]] }));
   if (workload === 'queue') return [{ f: 'dequeue' }];
   if (workload === 'effects') return [{ f: 'effects' }];
-  if (workload === 'bank') return [{ f: 'read' }];
+  if (workload === 'bank' || workload === 'watch') return [{ f: 'read' }];
   return keys.slice(0, FIRST_KEYS.length).map((key) => ({ f: 'read', key }));
 }
 

@@ -6,6 +6,7 @@ import { ACCOUNTS, BALANCE, LATE_KEY } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
 import type { Session } from '../session.ts';
 import { Dialogue, Ended, type Expectation } from './dialogue.ts';
+import { feed } from './feed.ts';
 import { longList } from './long-list.ts';
 
 /** A cache could keep the result of a first read, so that read has a key of its own where possible. */
@@ -190,6 +191,7 @@ async function append(dialogue: Dialogue): Promise<void> {
 
 const SCRIPTS: Readonly<Record<string, (dialogue: Dialogue, keys: readonly number[]) => Promise<void>>> = {
   ...{ register, counter, set, effects, bank, queue, append },
+  watch: feed,
 };
 
 /** Null if every outcome fits. */

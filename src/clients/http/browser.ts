@@ -33,6 +33,8 @@ export interface Visit {
   readonly jar?: CookieJar | undefined;
   readonly token?: Texts;
   readonly isLogin?: boolean;
+  /** Replaces `Transport.send`, to open a stream. */
+  readonly send?: (message: Message) => Promise<Response>;
 }
 
 export interface Reply extends Response {
@@ -94,7 +96,7 @@ export class Browser {
 
   /** Without `login` or `resources`, a description is written for what the server sends by default. */
   #wantsJson({ step, isLogin }: Visit): boolean {
-    if ((step.form ?? step.pattern) !== undefined || savesFromPage(step)) return false;
+    if ((step.form ?? step.pattern ?? step.stream) !== undefined || savesFromPage(step)) return false;
     if ('resources' in this.#description && !isLogin) return true;
     return this.#description.login !== undefined && (step.json ?? step.result) !== undefined;
   }
@@ -115,9 +117,10 @@ export class Browser {
     return moved.isSuccess && /json/i.test(String(moved.headers?.['content-type'])) ? moved : reply;
   }
 
-  async #exchange(message: Message, { step, jar, token, isLogin }: Visit): Promise<Reply> {
+  async #exchange(message: Message, { step, jar, token, isLogin, send }: Visit): Promise<Reply> {
     const { path } = message;
-    const response = await this.transport.send(jar ? this.#withCookies(message, jar) : message);
+    const whole = jar ? this.#withCookies(message, jar) : message;
+    const response = await (send?.(whole) ?? this.transport.send(whole));
     const cookies = await cookiesSetBy(response);
     const isHtml = /html/i.test(String(response.headers?.['content-type']));
     const readsPage = savesFromPage(step) || (jar !== undefined && isHtml && (response.isSuccess || isLogin));

@@ -16,6 +16,11 @@ export interface Scheme {
   isConfirmed: boolean;
 }
 
+interface RequestOptions extends Omit<Message, 'body'>, Pick<Address, 'host' | 'port'> {
+  readonly auth: string | undefined;
+  readonly agent: http.Agent;
+}
+
 export async function loadScheme({ tls }: HttpDescription): Promise<Scheme> {
   if (!tls) return { library: http, isConfirmed: false };
   return { library: await import('node:https'), tls: await tlsOptions(tls), isConfirmed: false };
@@ -45,9 +50,10 @@ export class Transport {
     return `${name.includes(':') ? `[${name}]` : name}${port === (tls ? 443 : 80) ? '' : `:${port}`}`;
   }
 
-  send({ method, path, headers: own, body }: Message): Promise<Response> {
+  /** Throws if the message cannot be sent. */
+  requestOptions({ method, path, headers: own, body }: Message): RequestOptions {
     // An operation that timed out while it waited for a login must not send its request afterwards.
-    if (!this.isOpen) return Promise.reject(new NotSent('the connection is closed'));
+    if (!this.isOpen) throw new NotSent('the connection is closed');
     const { host, port, user, password = '' } = this.address;
     const auth = user === undefined ? undefined : `${user}:${password}`;
     const headers: Record<string, string> = { host: this.#authority, 'accept-encoding': 'identity', ...own };
@@ -55,13 +61,17 @@ export class Transport {
     const invalid = Object.keys(headers).find((name) => /[^\t -~\x80-\xff]/.test(headers[name]!));
     if (invalid !== undefined) {
       const problem = `the header "${invalid}" has a line break or another invalid character`;
-      return Promise.reject(new BadInputError('bad-description', problem));
+      throw new BadInputError('bad-description', problem);
     }
+    return { method, path, headers, auth, host, port, agent: this.#agent };
+  }
+
+  send(message: Message, read: typeof readResponse = readResponse): Promise<Response> {
+    const { method, body } = message;
     return new Promise((resolve, reject) => {
-      const options = { method, path, headers, auth, host, port, agent: this.#agent };
-      const request = this.#scheme.library.request(options, (response) => {
+      const request = this.#scheme.library.request(this.requestOptions(message), (response) => {
         this.#scheme.isConfirmed = true;
-        readResponse(response, method).then(resolve, reject);
+        read(response, method).then(resolve, reject);
       });
       request.on('error', (error) => this.#explained(error, request.socket as TLSSocket | null).then(reject));
       request.end(body);

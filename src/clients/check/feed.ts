@@ -1,0 +1,190 @@
+/** Checks a description of the workload `watch`: a few updates, which reads and watches must then show. */
+import type { Change } from '../feeds/changes.ts';
+import type { Batch } from '../feeds/cursor.ts';
+import { hasTransactions } from '../feeds/feed-client.ts';
+import type { Attempt } from '../link.ts';
+import { misfitOf } from '../misfit.ts';
+import { nowMs, sleep } from '../timers.ts';
+import { type Dialogue, Ended } from './dialogue.ts';
+
+/** How long a feed may lag. */
+const LAG_MS = 3000;
+const RETRY_MS = 200;
+const PATHS = 'check "changes", its "decode", and "keyPrefix"';
+
+const sortedText = (changes: readonly Change[]): string =>
+  JSON.stringify(changes.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]));
+
+/** The consecutive watches of one stream. */
+interface Watched extends Batch {
+  readonly compacted: number | undefined;
+  readonly last: Attempt;
+  /** The latest attempt that has received a message. */
+  readonly shown: Attempt;
+}
+
+export async function feed(dialogue: Dialogue): Promise<void> {
+  const check = new FeedCheck(dialogue);
+  const { session } = dialogue;
+  const hint = (): string => 'check the request, and give the path of the revision with "result"';
+  await dialogue.read({ f: 'read' }, { expected: 'a state', fits: ({ type }) => type === 'ok', hint });
+  await check.write([0]);
+  await check.write(hasTransactions(session.mapping.sections) ? [1, 2] : [1]);
+  if (session.sectionOf('delete') !== undefined) await check.delete(0);
+  await check.write([1]);
+  const boundary = check.latest;
+  await check.write([3]);
+  await check.read();
+  await check.watch({ from: 0 }, PATHS);
+  await check.progress();
+  await check.watch({ from: boundary }, 'a watch must start at {from}, or right after {after}');
+  await check.watch({ from: 0, key: 1 }, 'check "oneKey"');
+  if (session.sectionOf('compact') === undefined) return;
+  await dialogue.write({ f: 'compact', value: boundary });
+  await check.watchCompacted();
+}
+
+class FeedCheck {
+  readonly #dialogue: Dialogue;
+  readonly #changes: Change[] = [];
+
+  constructor(dialogue: Dialogue) {
+    this.#dialogue = dialogue;
+  }
+
+  get latest(): number {
+    return this.#changes.at(-1)?.[0] ?? this.#dialogue.session.feeds!.firstRevision - 1;
+  }
+
+  async write(keys: readonly number[]): Promise<void> {
+    const pairs = keys.map((key, i) => [key, 41 + this.#changes.length + i] as const);
+    const revision = await this.#update('write', pairs);
+    for (const [key, value] of pairs) this.#changes.push([revision, key, value]);
+  }
+
+  async delete(key: number): Promise<void> {
+    this.#changes.push([await this.#update('delete', key), key, null]);
+    await this.#dialogue.write(
+      { f: 'delete', value: key },
+      {
+        expected: 'null, because the key is deleted already',
+        fits: ({ type, value }) => type === 'ok' && value === null,
+        hint: () => 'say with "notFound" which response means that the key did not exist',
+      },
+    );
+  }
+
+  async #update(f: string, value: unknown): Promise<number> {
+    const { latest } = this;
+    const advice = `"result" must be the revision of this change${latest > 0 ? '' : '; see "firstRevision"'}`;
+    const completion = await this.#dialogue.write(
+      { f, value },
+      {
+        expected: `a revision above ${latest}`,
+        fits: (each) => each.type === 'ok' && typeof each.value === 'number' && each.value > latest,
+        hint: (each) => (each.type !== 'ok' ? undefined : each.value === null ? 'check "notFound"' : advice),
+      },
+    );
+    return completion.value as number;
+  }
+
+  async read(): Promise<void> {
+    const last = new Map(this.#changes.map((change) => [change[1], change]));
+    const items = sortedText([...last.values()].filter((change) => change[2] !== null));
+    await this.#dialogue.read(
+      { f: 'read' },
+      {
+        expected: `the items ${items} at revision ${this.latest} or later`,
+        fits: ({ type, value }) => {
+          const state = value as { readonly revision: number; readonly items: readonly Change[] };
+          return type === 'ok' && state.revision >= this.latest && sortedText(state.items) === items;
+        },
+        hint: () => PATHS,
+      },
+    );
+  }
+
+  async watch(request: { readonly from: number; readonly key?: number }, hint: string): Promise<void> {
+    await this.#untilFitting(request, (watched) => this.#mismatch(request, watched, hint));
+  }
+
+  /** The stream of the last watch is idle, so it requests a notice. */
+  async progress(): Promise<void> {
+    const { session } = this.#dialogue;
+    if (session.sectionOf('watch')!.operations.get('watch')![0]!.progress?.send === undefined) return;
+    const watched = await this.#collect({ from: this.latest + 1 }, () => this.#hasProgress());
+    if (!this.#hasProgress())
+      throw this.#misfit(watched, 'no progress notice followed "progress.send"; check "progress"');
+  }
+
+  /** A store need not discard anything. If it does, it must say so, and serve the revision that it names. */
+  async watchCompacted(): Promise<void> {
+    const start = { from: 0 };
+    const hint = 'it ran after a compaction, so describe the response to that under "compacted"';
+    const { compacted } = await this.#untilFitting(start, (watched) =>
+      watched.compacted === undefined ? this.#mismatch(start, watched, hint) : undefined,
+    );
+    if (compacted === undefined) return;
+    const boundary =
+      'if the server names the newest discarded revision, write "through" in place of "oldest"';
+    await this.watch({ from: compacted }, boundary);
+  }
+
+  #mismatch(request: { from: number; key?: number }, watched: Watched, hint: string): string | undefined {
+    const { from, key } = request;
+    const { events, next, compacted, last } = watched;
+    const wanted = this.#changes.filter((each) => each[0] >= from && (key ?? each[1]) === each[1]);
+    const subject = `a watch of ${key === undefined ? 'all keys' : `key ${key}`} from revision ${from}`;
+    if (compacted !== undefined) return `${subject} was rejected as compacted before ${compacted}; ${hint}`;
+    if (sortedText(events) === sortedText(wanted)) return undefined;
+    const { message } = last.completion;
+    if (message !== undefined) return `${subject} failed: ${message}; ${hint}`;
+    const isEarly = next > from && events.length === 0 && this.#hasProgress();
+    const advice = isEarly ? '"progress.when" must not match the message that only confirms a watch' : hint;
+    return `${subject} returned ${JSON.stringify(events)}, and not ${sortedText(wanted)}; ${advice}`;
+  }
+
+  #hasProgress(): boolean {
+    return this.#dialogue.session.feeds!.subscriptionOf(this.#dialogue.link)?.hasProgress === true;
+  }
+
+  /** A mistake in the description shows on every stream. A race in the server is for the run to report. */
+  async #untilFitting(
+    request: { readonly from: number; readonly key?: number },
+    problemOf: (watched: Watched) => string | undefined,
+  ): Promise<Watched> {
+    const { session, link } = this.#dialogue;
+    const last = this.#changes.findLast((each) => (request.key ?? each[1]) === each[1])![0];
+    for (let isRepeated = false; ; isRepeated = true) {
+      session.feeds!.release(link);
+      const watched = await this.#collect(request, (next) => next > last);
+      const problem = problemOf(watched);
+      if (problem === undefined) return watched;
+      if (isRepeated) throw this.#misfit(watched, problem);
+    }
+  }
+
+  async #collect(request: { readonly from: number }, isDone: (next: number) => boolean): Promise<Watched> {
+    const { session, link } = this.#dialogue;
+    const deadlineMs = nowMs() + LAG_MS;
+    const events: Change[] = [];
+    let next = request.from;
+    let shown: Attempt | undefined;
+    for (;;) {
+      const last = await session.feeds!.perform(link, { f: 'watch', value: { ...request, from: next } }, {});
+      const result = (last.completion.value ?? {}) as Partial<Batch> & { readonly compacted?: number };
+      const { compacted } = result;
+      if (shown === undefined || last.exchanges.some(({ response }) => response)) shown = last;
+      events.push(...(result.events ?? []));
+      next = result.next ?? next;
+      const isOver = compacted !== undefined || last.completion.error === 'client-error';
+      if (isOver || isDone(next) || nowMs() >= deadlineMs) return { events, next, compacted, last, shown };
+      if (last.completion.message !== undefined) await sleep(RETRY_MS);
+    }
+  }
+
+  #misfit({ shown }: Watched, problem: string): Ended {
+    const { session } = this.#dialogue;
+    return new Ended(misfitOf(session, `${session.sectionOf('watch')!.protocol}.watch`, [shown], problem));
+  }
+}

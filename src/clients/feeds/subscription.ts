@@ -1,0 +1,163 @@
+/** One open stream of a change feed, which serves consecutive `watch` operations. */
+import type { Completion } from '../../core/history/op.ts';
+import { completionOf } from '../link.ts';
+import type { Exchange } from '../operation.ts';
+import type { Connection, Response, Step } from '../protocol.ts';
+import type { Stream } from '../stream.ts';
+import { fillData } from '../template.ts';
+import { nowMs, sleep } from '../timers.ts';
+import { type Notice, noticesIn, type Reading } from './changes.ts';
+import { Cursor } from './cursor.ts';
+
+/** How long a stream may deliver nothing before a watch claims that the server has nothing to deliver. */
+export const QUIET_MS = 5000;
+const EXCHANGES_MAX = 6;
+
+const NOTHING_YET: Completion = { type: 'fail', error: 'empty' };
+const NOT_OPEN: Completion = { type: 'fail', error: 'unavailable' };
+
+export interface SubscriptionOptions extends Reading {
+  readonly step: Step;
+  readonly from: number;
+  readonly key: number | undefined;
+  /** The number of keys in the write of a value. */
+  sizeOf(value: unknown): number;
+  /** Where a watch resumes after a compaction whose extent the server does not report. */
+  fallbackRevision(): number;
+}
+
+export class Subscription {
+  /** Whether a progress notice has arrived. */
+  hasProgress = false;
+  readonly #options: SubscriptionOptions;
+  readonly #connection: Connection;
+  readonly #stream: Stream;
+  readonly #cursor: Cursor;
+  #messages: Response[] = [];
+  #isOpen = false;
+  #hasAdvanced = false;
+  #wantsProgress = false;
+  /** Why the stream has ended. A watch reports that once it has returned all earlier changes. */
+  #ending: Completion | undefined;
+  #advancedAtMs = nowMs();
+  #heardAtMs = nowMs();
+  #wake: (() => void) | undefined;
+
+  constructor(connection: Connection, options: SubscriptionOptions) {
+    this.#options = options;
+    this.#connection = connection;
+    this.#cursor = new Cursor(options.from, options.sizeOf);
+    this.#stream = connection.openStream!(options.step, options.variables, {
+      onOpen: () => {
+        this.#isOpen = true;
+        this.#advancedAtMs = this.#heardAtMs = nowMs();
+        if (this.#wantsProgress) this.requestProgress();
+      },
+      onMessage: (message) => this.#receive(message),
+      onEnd: (error) => this.#fail(error),
+    });
+  }
+
+  /** Whether a watch continues exactly where the last one has ended. */
+  serves(from: number, key: number | undefined): boolean {
+    return from === this.#cursor.next && key === this.#options.key;
+  }
+
+  /** Whether the server has ended a stream that worked, as it may after a time limit. */
+  get isExpired(): boolean {
+    return this.#hasAdvanced && this.#ending?.error === 'connection-lost';
+  }
+
+  get hasEnded(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  requestProgress(): void {
+    const { step, variables } = this.#options;
+    this.#wantsProgress = !this.#isOpen;
+    if (step.progress?.send !== undefined && this.#isOpen && !this.hasEnded)
+      this.#stream.send!(fillData(step.progress.send, variables));
+  }
+
+  /** The result of one watch. `isLast` says that the stream has nothing more to give. */
+  async poll(waitMs: number): Promise<{ readonly completion: Completion; readonly isLast: boolean }> {
+    const { key, step } = this.#options;
+    const deadlineMs = nowMs() + waitMs;
+    for (;;) {
+      const value = this.#cursor.take(step.oneKey === undefined ? key : undefined);
+      if (value !== undefined) {
+        this.#hasAdvanced = true;
+        this.#advancedAtMs = nowMs();
+        return { completion: { type: 'ok', value }, isLast: false };
+      }
+      if (this.#ending !== undefined) return { completion: this.#ending, isLast: true };
+      if (nowMs() >= deadlineMs) return this.#withoutChanges();
+      const woken = new AbortController();
+      this.#wake = () => woken.abort();
+      await sleep(Math.ceil(deadlineMs - nowMs()), woken.signal);
+    }
+  }
+
+  /** The latest messages since the last call. */
+  takeExchanges(): Exchange[] {
+    const request = this.#stream.text;
+    const exchanges = this.#messages.map((response) => ({ request, response }));
+    this.#messages = [];
+    return exchanges.length > 0 ? exchanges : [{ request, error: this.#ending?.message ?? 'no new message' }];
+  }
+
+  close(): void {
+    this.#fail(undefined);
+  }
+
+  /**
+   * The checker takes an empty result for a stalled feed if a change is overdue. Such a result therefore
+   * needs a server that has had time to deliver, and that was reachable lately: a connection to a machine
+   * that has lost power stays silent forever. A silent stream is replaced, and the new one decides.
+   */
+  #withoutChanges(): { readonly completion: Completion; readonly isLast: boolean } {
+    const [idleMs, silentMs] = [nowMs() - this.#advancedAtMs, nowMs() - this.#heardAtMs];
+    const isLast = silentMs >= QUIET_MS;
+    this.requestProgress();
+    if (!this.#isOpen) return { completion: NOT_OPEN, isLast };
+    const isProven = isLast ? !this.#hasAdvanced && silentMs < 2 * QUIET_MS : idleMs >= QUIET_MS;
+    const value = { events: [], next: this.#cursor.next };
+    return { completion: isProven ? { type: 'ok', value } : NOTHING_YET, isLast };
+  }
+
+  #receive(message: Response): void {
+    if (this.hasEnded) return;
+    this.#heardAtMs = nowMs();
+    if (message.text !== '' || !message.isSuccess)
+      this.#messages = [...this.#messages, message].slice(-EXCHANGES_MAX);
+    try {
+      for (const notice of noticesIn(this.#options.step, message, this.#options)) this.#note(notice);
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#wake?.();
+  }
+
+  #note(notice: Notice): void {
+    this.hasProgress ||= notice.kind === 'progress';
+    if (notice.kind === 'closed') this.#fail(new Error('the server has ended the watch'));
+    else if (notice.kind !== 'compacted') this.#cursor.add(notice);
+    else this.#end({ type: 'ok', value: { compacted: notice.oldest ?? this.#fallbackRevision() } });
+  }
+
+  #fallbackRevision(): number {
+    return Math.max(this.#cursor.reached + 1, this.#options.fallbackRevision());
+  }
+
+  /** A watch changes nothing, so it has certainly had no effect. */
+  #fail(error: unknown): void {
+    this.#end({ ...completionOf(error ?? new Error('the stream has ended')), type: 'fail' });
+  }
+
+  #end(ending: Completion): void {
+    if (this.hasEnded) return;
+    this.#ending = ending;
+    this.#connection.close();
+    this.#wake?.();
+  }
+}
