@@ -55,6 +55,11 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
     response: 'abandoned',
     doc: 'The client sent nothing, because it had no id or version of the record that was safe to use.',
   },
+  'no-change': {
+    definite: true,
+    response: 'abandoned',
+    doc: 'A watch stopped waiting before its stream delivered anything. The stream may still be open.',
+  },
   'partial-response': {
     definite: false,
     response: 'served',

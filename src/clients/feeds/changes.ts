@@ -69,7 +69,8 @@ export function changesIn(
     const name = decoded(field(mapping.key));
     const revision = revisionFrom(field(mapping.revision));
     const key = name.startsWith(keyPrefix) ? name.slice(keyPrefix.length) : '';
-    if (!/^(0|[1-9]\d{0,14})$/.test(key)) return { kind: 'change', revision };
+    // The server may change keys of its own in the revision of a write, and send those first.
+    if (!/^(0|[1-9]\d{0,14})$/.test(key)) return { kind: 'change', revision: revision - 1 };
     const isDeleted =
       deleted === undefined ? field(mapping.value, optionalAt) === null : matches(deleted, item, variables);
     const text = isDeleted ? null : decoded(field(mapping.value));

@@ -60,12 +60,12 @@ export class Cursor {
   /** The number of notices before a write that has arrived only in part. */
   #completeCount(): number {
     const pending = this.#pending;
-    const last = pending.findLast(({ kind }) => kind === 'change');
+    const last = pending.findLast(({ change }) => change);
     if (last === undefined || last.revision < this.next) return pending.length;
-    const parts = pending.filter(({ kind, revision }) => kind === 'change' && revision === last.revision);
+    const parts = pending.filter(({ change, revision }) => change && revision === last.revision);
     const isComplete =
       new Set(parts.map(({ change }) => change?.[1])).size >= this.#sizeOf(last.change?.[2]) ||
-      pending.some(({ kind, revision }) => revision >= last.revision + Number(kind === 'change'));
+      pending.some(({ change, revision }) => (change ? revision > last.revision : revision >= last.revision));
     return isComplete ? pending.length : pending.indexOf(parts[0]!);
   }
 }

@@ -1,4 +1,5 @@
 /** One open stream of a change feed, which serves consecutive `watch` operations. */
+import { EXCHANGES_PER_OP_MAX } from '../../core/history/exchanges.ts';
 import type { Completion } from '../../core/history/op.ts';
 import { completionOf } from '../link.ts';
 import type { Exchange } from '../operation.ts';
@@ -10,11 +11,12 @@ import { type Notice, noticesIn, type Reading } from './changes.ts';
 import { Cursor } from './cursor.ts';
 
 /** How long a stream may deliver nothing before a watch claims that the server has nothing to deliver. */
-export const QUIET_MS = 5000;
-const EXCHANGES_MAX = 6;
+const QUIET_MS = 5000;
 
-const NOTHING_YET: Completion = { type: 'fail', error: 'empty' };
-const NOT_OPEN: Completion = { type: 'fail', error: 'unavailable' };
+const SAME_STREAM = '(the same stream)';
+
+const NOTHING_YET: Completion = { type: 'fail', error: 'no-change' };
+const NOT_OPENED: Completion = { type: 'info', error: 'timeout' };
 
 export interface SubscriptionOptions extends Reading {
   readonly step: Step;
@@ -33,7 +35,7 @@ export class Subscription {
   readonly #connection: Connection;
   readonly #stream: Stream;
   readonly #cursor: Cursor;
-  #messages: Response[] = [];
+  #messages: { readonly response: Response; readonly isProgress: boolean }[] = [];
   #isOpen = false;
   #hasAdvanced = false;
   #wantsProgress = false;
@@ -98,10 +100,13 @@ export class Subscription {
     }
   }
 
-  /** The latest messages since the last call. */
+  /** Some of the messages since the last call. */
   takeExchanges(): Exchange[] {
     const request = this.#stream.text;
-    const exchanges = this.#messages.map((response) => ({ request, response }));
+    const exchanges = this.#messages.map(({ response }, i) => ({
+      request: i === 0 ? request : SAME_STREAM,
+      response,
+    }));
     this.#messages = [];
     return exchanges.length > 0 ? exchanges : [{ request, error: this.#ending?.message ?? 'no new message' }];
   }
@@ -119,7 +124,7 @@ export class Subscription {
     const [idleMs, silentMs] = [nowMs() - this.#advancedAtMs, nowMs() - this.#heardAtMs];
     const isLast = silentMs >= QUIET_MS;
     this.requestProgress();
-    if (!this.#isOpen) return { completion: NOT_OPEN, isLast };
+    if (!this.#isOpen) return { completion: isLast ? NOT_OPENED : NOTHING_YET, isLast };
     const isProven = isLast ? !this.#hasAdvanced && silentMs < 2 * QUIET_MS : idleMs >= QUIET_MS;
     const value = { events: [], next: this.#cursor.next };
     return { completion: isProven ? { type: 'ok', value } : NOTHING_YET, isLast };
@@ -128,14 +133,26 @@ export class Subscription {
   #receive(message: Response): void {
     if (this.hasEnded) return;
     this.#heardAtMs = nowMs();
-    if (message.text !== '' || !message.isSuccess)
-      this.#messages = [...this.#messages, message].slice(-EXCHANGES_MAX);
+    let notices: Notice[] = [];
     try {
-      for (const notice of noticesIn(this.#options.step, message, this.#options)) this.#note(notice);
+      notices = noticesIn(this.#options.step, message, this.#options);
     } catch (error) {
       this.#fail(error);
     }
+    for (const notice of notices) this.#note(notice);
+    if (message.text !== '' || !message.isSuccess) this.#retain(message, notices);
     this.#wake?.();
+  }
+
+  /** A result shows the changes, but not the progress notices, so those are retained longest, and whole. */
+  #retain(message: Response, notices: readonly Notice[]): void {
+    const response = notices.some(({ kind }) => kind === 'change')
+      ? message
+      : { ...message, body: undefined };
+    const messages = this.#messages;
+    messages.push({ response, isProgress: notices.at(-1)?.kind === 'progress' });
+    const oldest = messages.findIndex(({ isProgress }, i) => !isProgress && i < messages.length - 1);
+    if (messages.length > EXCHANGES_PER_OP_MAX) messages.splice(Math.max(oldest, 0), 1);
   }
 
   #note(notice: Notice): void {
@@ -149,9 +166,8 @@ export class Subscription {
     return Math.max(this.#cursor.reached + 1, this.#options.fallbackRevision());
   }
 
-  /** A watch changes nothing, so it has certainly had no effect. */
   #fail(error: unknown): void {
-    this.#end({ ...completionOf(error ?? new Error('the stream has ended')), type: 'fail' });
+    this.#end(completionOf(error ?? new Error('the stream has ended')));
   }
 
   #end(ending: Completion): void {
