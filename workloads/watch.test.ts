@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type RevisionBug, RevisionStore } from './testing/revision-store.ts';
-import { checkHistory, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, runAgainst, SHORT_RUN } from './testing/run-workload.ts';
 import watch from './watch.ts';
 
 function check(bug?: RevisionBug) {
@@ -18,6 +18,18 @@ describe('the workload watch', () => {
     const { changes, events, compacted } = results.watch!.stats as Record<string, number>;
     expect(events).toBeGreaterThan(3 * changes!);
     expect(compacted).toBeGreaterThan(5);
+  });
+
+  it('asks a described store only for what it has, and lets every second thread of a node only watch', () => {
+    const store = new RevisionStore();
+    const feed = { hasTransactions: false };
+    const options = { ...SHORT_RUN, nodeCount: 2, feed, omittedFunctions: ['delete', 'compact'] };
+    const history = runAgainst(watch, (op, process) => store.respond(op, process), options);
+    const ops = [...history].filter(({ type }) => type === 'invoke');
+    expect(new Set(ops.map(({ f }) => f))).toEqual(new Set(['write', 'read', 'watch']));
+    expect(ops.filter(({ f, value }) => f === 'write' && value.length > 1)).toEqual([]);
+    const ofWatchers = ops.filter(({ process }) => [2, 3].includes(process % options.concurrency));
+    expect(new Set(ofWatchers.map(({ f }) => f))).toEqual(new Set(['watch']));
   });
 
   it.each<[bug: RevisionBug, type: string]>([

@@ -1,11 +1,20 @@
 /** Performs the operations of the workload `watch` from a description. */
 import type { Completion, Invocation } from '../../core/history/op.ts';
-import { type Attempt, completionOf, type Limits, type Link, notConnected, unsent } from '../link.ts';
+import type { ClientDescription } from '../../target/client-description.ts';
+import {
+  type Attempt,
+  completionOf,
+  type Limits,
+  type Link,
+  type LinkSession,
+  notConnected,
+  unsent,
+} from '../link.ts';
 import type { Step } from '../protocol.ts';
 import { Unexpected } from '../result.ts';
 import type { Section } from '../sections.ts';
-import type { Session } from '../session.ts';
 import { fillData } from '../template.ts';
+import { sleep } from '../timers.ts';
 import { changesIn, revisionFrom } from './changes.ts';
 import { Subscription } from './subscription.ts';
 
@@ -30,15 +39,14 @@ export function hasTransactions(sections: readonly Section[]): boolean {
 export class FeedClient {
   readonly keyPrefix: string;
   readonly firstRevision: number;
-  readonly #session: Session;
+  readonly #session: LinkSession;
   readonly #watchers = new Map<Link, Watcher>();
   /** By value: the number of keys in its write, if there are several. */
   readonly #writeSizes = new Map<unknown, number>();
   /** The highest revision that a response has shown. */
   #latest = 0;
 
-  constructor(session: Session) {
-    const { keyPrefix = '', firstRevision = 1 } = session.mapping.description;
+  constructor(session: LinkSession, { keyPrefix = '', firstRevision = 1 }: ClientDescription) {
     this.#session = session;
     this.keyPrefix = keyPrefix;
     this.firstRevision = firstRevision;
@@ -118,6 +126,8 @@ export class FeedClient {
     // The client may have been closed while it was connecting.
     if (this.#watchers.get(link) !== watcher) subscription.close();
     if (++watcher.count % PROGRESS_PERIOD === 0) subscription.requestProgress();
+    // A plan orders operations by time, so it cannot replay what follows a watch that takes no time.
+    await sleep(1);
     const { completion, isLast } = await subscription.poll(WATCH_WAIT_MS);
     const exchanges = subscription.takeExchanges();
     if (isLast) {
