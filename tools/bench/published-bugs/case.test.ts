@@ -1,8 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { CASES, parseCase, readCases } from './case.ts';
+import { PROJECT } from '../../paths.ts';
+import { CASES, parseCase, parseServerCase, readCases, readServerCases, SERVER_CASES } from './case.ts';
+import { versionSetUp } from './install-server.ts';
 
 const bugs = readCases();
 const fileText = (name: string, file: string): string => readFileSync(path.join(CASES, name, file), 'utf8');
@@ -32,5 +34,50 @@ describe('the published bugs', () => {
     const text = fileText('ioredis-script', 'case.yaml');
     expect(() => parseCase('a', text.replace('fixed: ', 'fixed: ^'))).toThrow(/a\/case.yaml.*exact version/);
     expect(() => parseCase('a', text.replace(/publishedBefore.*/, ''))).toThrow('publishedBefore');
+  });
+});
+
+describe('the published bugs of servers', () => {
+  const servers = readServerCases();
+  const named = (name: string) => readServerCases(`^${name}$`)[0]!;
+
+  it.each(servers)('$name has its target and one proof', ({ name, target }) => {
+    expect(existsSync(path.join(PROJECT, target))).toBe(true);
+    const files = readdirSync(path.join(SERVER_CASES, name));
+    expect(files.filter((file) => file === 'aimed.yaml' || file === 'proof.mjs')).toHaveLength(1);
+  });
+
+  it('are distinct, and share the target of their server', () => {
+    expect(new Set(servers.map(({ link }) => link)).size).toBe(servers.length);
+    const products = new Set(servers.map(({ name }) => name.split('-')[0]));
+    expect(new Set(servers.map(({ target }) => target)).size).toBe(products.size);
+  });
+
+  it('cannot be found by the same anomaly of one release', () => {
+    const claims = servers.flatMap(({ affected, nodes, signature }) =>
+      signature.types.map((type) => JSON.stringify([affected, nodes, type, signature.matches])),
+    );
+    expect(new Set(claims).size).toBe(claims.length);
+  });
+
+  it('are selected apart from the libraries', () => {
+    expect(readCases('^sqlite-')).toEqual([]);
+    expect(readServerCases('^ioredis-')).toEqual([]);
+  });
+
+  it('have a fixed release, a safe setting of the affected one, or neither', () => {
+    const [released, safe] = [named('etcd-single-node-write'), named('redis-torn-aof')];
+    expect(versionSetUp(released, 'fixed')).toEqual({ release: released.fixed, args: ['--nodes', '1'] });
+    expect(versionSetUp(safe, 'affected')).toEqual({ release: safe.affected, args: [] });
+    expect(versionSetUp(safe, 'fixed')).toEqual({
+      release: safe.affected,
+      args: ['--set', expect.stringMatching(/^config=aof-/)],
+    });
+    expect(() => versionSetUp({ ...safe, fixed: undefined }, 'fixed')).toThrow('no fixed version');
+  });
+
+  it('must pin their versions', () => {
+    const text = readFileSync(path.join(SERVER_CASES, 'sqlite-wal-reset/case.yaml'), 'utf8');
+    expect(() => parseServerCase('a', text.replace('version: ', 'version: ^'))).toThrow('exact version');
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Commands, type RunOutput, type SoakOutput, searchResult } from './counting.ts';
+import { type Commands, hasSignature, type RunOutput, type SoakOutput, searchResult } from './counting.ts';
 
 const reproduce = "npx --no-install faultline test ./target.yaml --nemesis-option 'step=GET /a' --seed 1";
 const PASS: RunOutput = { valid: true, reasons: [], anomalies: [], reproduce };
@@ -10,9 +10,13 @@ function failure(type: string, node: string): RunOutput {
 }
 
 /** The affected version returns the given soaks, and then passes until its budget ends. */
-async function scriptedSearch(soaks: SoakOutput[], { rerun = PASS, fixedSeed = PASS } = {}) {
+async function scriptedSearch(
+  soaks: SoakOutput[],
+  { rerun = PASS, fixedSeed = PASS, lacksFixed = false } = {},
+) {
   const calls: unknown[][] = [];
   const commands: Commands = {
+    lacksFixed,
     async test(version, args) {
       calls.push([version, ...args]);
       return rerun;
@@ -48,6 +52,17 @@ describe('the search for a published bug', () => {
   it('counts the bug if the fixed version fails in another way', async () => {
     const { result } = await scriptedSearch([{ seeds: [BUG], cpuS: 5 }], { rerun: failure('lost', 'api-1') });
     expect(result.reproduce).toBe(reproduce);
+  });
+
+  it('counts the signature alone if the case has no fixed version', async () => {
+    const { calls, result } = await scriptedSearch([{ seeds: [BUG], cpuS: 5 }], { lacksFixed: true });
+    expect(result.reproduce).toBe(reproduce);
+    expect(calls.map(([version]) => version)).toEqual(['affected']);
+  });
+
+  it('tells anomalies of one type apart by their content', () => {
+    expect(hasSignature(BUG, { types: ['node-exit'], matches: '"node":"api-' })).toBe(true);
+    expect(hasSignature(BUG, { types: ['node-exit'], matches: '"node":"db-' })).toBe(false);
   });
 
   it.each([

@@ -18,6 +18,8 @@ export interface SoakOutput {
 
 /** Runs the commands of one build of faultline on one case. */
 export interface Commands {
+  /** The case has no fixed version and no safe setting, so only its signature identifies the bug. */
+  readonly lacksFixed?: boolean;
   test(version: Version, args: readonly string[]): Promise<RunOutput>;
   /** Stops at the end of the budget, or at the first failure unless `keepsGoing` is set. */
   soakAffected(firstSeed: number, budgetS: number, keepsGoing: boolean): Promise<SoakOutput>;
@@ -40,11 +42,14 @@ export interface SearchResult {
   readonly otherFailures: readonly string[];
 }
 
-export function hasSignature({ valid, anomalies }: RunOutput, { types, node }: Signature): boolean {
+export function hasSignature({ valid, anomalies }: RunOutput, { types, node, matches }: Signature): boolean {
   return (
     valid === false &&
     anomalies.some(
-      ({ type, detail }) => types.includes(type) && (node === undefined || detail?.node === node),
+      (anomaly) =>
+        types.includes(anomaly.type) &&
+        (node === undefined || anomaly.detail?.node === node) &&
+        (matches === undefined || new RegExp(matches).test(JSON.stringify(anomaly))),
     )
   );
 }
@@ -59,6 +64,7 @@ async function failsWhenFixed(
   failure: RunOutput,
   seeds: number,
 ): Promise<boolean> {
+  if (commands.lacksFixed) return false;
   const words = wordsOf(failure.reproduce);
   const rerun = await commands.test('fixed', words.slice(words.indexOf('test') + 1));
   if (hasSignature(rerun, signature)) return true;

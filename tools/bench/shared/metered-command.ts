@@ -37,13 +37,17 @@ function treeCpuSeconds(pid: number): number {
  * standard output matches `until`.
  */
 export async function runMetered(
-  { root, cwd }: { readonly root: string; readonly cwd: string },
+  {
+    root,
+    cwd,
+    env = {},
+  }: { readonly root: string; readonly cwd: string; readonly env?: Readonly<Record<string, string>> },
   args: readonly string[],
   budgetS = Infinity,
   until?: RegExp,
 ): Promise<MeteredResult> {
   const cli = path.join(root, 'dist/src/cli.js');
-  const command = execa('node', [cli, ...args], { cwd, reject: false, all: true });
+  const command = execa('node', [cli, ...args], { cwd, env, reject: false, all: true });
   let cpuS = 0;
   const timer = setInterval(() => {
     cpuS = Math.max(cpuS, treeCpuSeconds(command.pid!));

@@ -1,0 +1,65 @@
+"""Serves one SQLite database, with a connection for each client's thread."""
+import ctypes
+import json
+import shutil
+import sys
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+# Python's module binds to the library that is loaded first, so this one replaces the system's.
+library = ctypes.CDLL(Path(shutil.which('sqlite3')).parent / '../lib/libsqlite3.so', ctypes.RTLD_GLOBAL)
+import sqlite3
+
+assert sqlite3.sqlite_version_info[1] == library.sqlite3_libversion_number() // 1000 % 1000
+
+STATEMENTS = {
+    'add': 'INSERT OR IGNORE INTO members VALUES (?, ?)',
+    'members': 'SELECT value FROM members WHERE key = ?',
+    'write': 'INSERT OR REPLACE INTO registers VALUES (?, ?)',
+    'read': 'SELECT max(value) FROM registers WHERE key = ?',
+    'checkpoint': 'PRAGMA wal_checkpoint(PASSIVE)',
+    'truncate': 'PRAGMA wal_checkpoint(TRUNCATE)',
+    'vacuum': 'VACUUM',
+}
+
+
+def connect():
+    db = sqlite3.connect('db.sqlite3', isolation_level=None)
+    db.executescript('PRAGMA synchronous = FULL; PRAGMA mmap_size = 134217728')
+    return db
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = 'HTTP/1.1'
+    disable_nagle_algorithm = True
+    db = None
+
+    def respond(self):
+        name, *parameters = self.path.split('/')[1:]
+        try:
+            self.db = self.db or connect()
+            rows = self.db.execute(STATEMENTS[name], [int(each) for each in parameters])
+            status, result = 200, [row[0] for row in rows]
+        except sqlite3.Error as error:
+            status, result = 500, str(error)
+        body = json.dumps(result).encode()
+        self.send_response_only(status)
+        self.send_header('Content-Length', len(body))
+        self.end_headers()
+        self.wfile.write(body)
+
+    do_GET = do_POST = respond
+
+    def finish(self):
+        if self.db:
+            self.db.close()
+        super().finish()
+
+
+first = connect()
+first.executescript('''
+    PRAGMA journal_mode = WAL;
+    CREATE TABLE IF NOT EXISTS members (key, value, PRIMARY KEY (key, value));
+    CREATE TABLE IF NOT EXISTS registers (key PRIMARY KEY, value);
+''')
+ThreadingHTTPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_forever()
