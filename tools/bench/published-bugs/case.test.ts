@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { PROJECT } from '../../paths.ts';
 import { CASES, parseCase, parseServerCase, readCases, readServerCases, SERVER_CASES } from './case.ts';
+import { hasSignature } from './counting.ts';
 import { versionSetUp } from './install-server.ts';
 
 const bugs = readCases();
@@ -58,6 +59,20 @@ describe('the published bugs of servers', () => {
       signature.types.map((type) => JSON.stringify([affected, nodes, type, signature.matches])),
     );
     expect(new Set(claims).size).toBe(claims.length);
+  });
+
+  it.each([
+    ['write', 8, '"watch_id":"-1"', ['etcd-early-progress']],
+    ['delete', 8, '"events":[] "watch_id":"-1"', ['etcd-compacted-delete']],
+    ['delete', 8, '"watch_id":"-1"', []],
+    ['delete', 9, '"events":[]', []],
+    ['write', 8, '"events":[]', []],
+  ])('attribute a skipped %s at %i, with the responses %s, to %j', (f, revision, response, names) => {
+    const message = `advanced from revision 8 to 19 without revision ${revision} of key 7`;
+    const anomaly = { type: 'lost-event', message, servedBy: [{ f }], exchanges: [{ response }] };
+    const run = { valid: false, reasons: [], anomalies: [anomaly], reproduce: '' };
+    const found = servers.filter(({ signature }) => hasSignature(run, signature));
+    expect(found.map(({ name }) => name)).toEqual(names);
   });
 
   it('are selected apart from the libraries', () => {

@@ -1,7 +1,7 @@
 // Starts etcd members on loopback, and calls their JSON gateway.
 import { freePort, start, until } from './prove.mjs';
 
-export const encoded = (text) => Buffer.from(text).toString('base64');
+const encoded = (text) => Buffer.from(text).toString('base64');
 const url = (port) => `http://127.0.0.1:${port}`;
 
 class Member {
@@ -10,8 +10,9 @@ class Member {
     await until(`${this.name} to serve`, () => this.call('kv/range', { key: encoded('ready') }));
   }
 
-  post(route, body) {
-    return fetch(`${url(this.port)}/v3/${route}`, { method: 'POST', body: JSON.stringify(body) });
+  post(route, ...messages) {
+    const body = messages.map((message) => JSON.stringify(message)).join('\n');
+    return fetch(`${url(this.port)}/v3/${route}`, { method: 'POST', body });
   }
 
   async call(route, body = {}) {
@@ -35,11 +36,10 @@ class Member {
     return kvs ? Buffer.from(kvs[0].value, 'base64').toString() : null;
   }
 
-  /** Returns a list that grows with the events of the watch, such as `PUT 2`. */
-  async watch(key, revision) {
-    const { body } = await this.post('watch', {
-      create_request: { key: encoded(key), start_revision: revision },
-    });
+  /** Returns a list that grows with the events of the watch, such as `PUT 2` or `PROGRESS 2`. */
+  async watch(key, revision, laterRequests = []) {
+    const create = { create_request: { key: encoded(key), start_revision: revision } };
+    const { body } = await this.post('watch', create, ...laterRequests);
     const events = [];
     let pending = '';
     function write(text) {
@@ -47,6 +47,7 @@ class Member {
       pending = lines.pop();
       for (const { result } of lines.map((line) => JSON.parse(line))) {
         if (result?.canceled) throw new Error(`the watch was canceled: ${JSON.stringify(result)}`);
+        if (result && !result.created && !result.events) events.push(`PROGRESS ${result.header.revision}`);
         events.push(...(result?.events ?? []).map(({ type = 'PUT', kv }) => `${type} ${kv.mod_revision}`));
       }
     }

@@ -4,3 +4,6 @@ target: examples/clusters/etcd.yaml
 affected: { registry: debian, packages: [etcd-server, etcd-client], version: 3.4.23 }
 signature:
   types: [lost-event]
+  # The skipped change is a delete at the watch's start. The watch got later events, or no progress notice.
+  matches:
+    '^(?=.*"f":"delete")(?=.*events|(?!.*watch_id\W+-1)).*from revision (\d+) to \d+ without revision \1 '

@@ -3,4 +3,5 @@ summary: An open watch delivers its events again when its member catches up from
 target: examples/clusters/etcd.yaml
 affected: { registry: debian, packages: [etcd-server, etcd-client], version: 3.4.23 }
 signature:
-  types: [duplicate-event, unordered-events]
+  # An early progress notice also puts events out of order, so only a duplicate counts.
+  types: [duplicate-event]
