@@ -27,7 +27,7 @@ import {
   searchResult,
 } from './published-bugs/counting.ts';
 import { installedDirectory } from './published-bugs/install.ts';
-import { type Installation, installedServer } from './published-bugs/install-server.ts';
+import { type Installation, installedServer, withClusterSize } from './published-bugs/install-server.ts';
 import { measureProofScript, proofScript } from './published-bugs/proof-script.ts';
 import { measureComposeSoak, measureTransfer } from './published-bugs/real-deployments.ts';
 import { storedSoakPrefix } from './published-bugs/stored-soak.ts';
@@ -102,9 +102,10 @@ function caseCommands(bug: AnyCase, { root, isBaseline }: Build): CaseCommands {
   async function output<T>(version: Version, args: readonly string[], budgetS?: number): Promise<T> {
     const { cwd, env, args: caseArgs } = await installation(bug, version);
     const runs = mkdtempSync(path.join(tmpdir(), 'faultline-published-'));
+    const sized = isServer(bug) ? withClusterSize(bug, args) : args;
     const result = await runMetered(
       { root, cwd, env },
-      [...args, ...caseArgs, '--runs', runs, '--json'],
+      [...sized, ...caseArgs, '--runs', runs, '--json'],
       budgetS,
     );
     rmSync(runs, { recursive: true, force: true });

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { PROJECT } from '../../paths.ts';
 import { CASES, parseCase, parseServerCase, readCases, readServerCases, SERVER_CASES } from './case.ts';
 import { hasSignature } from './counting.ts';
-import { versionSetUp } from './install-server.ts';
+import { versionSetUp, withClusterSize } from './install-server.ts';
 
 const bugs = readCases();
 const fileText = (name: string, file: string): string => readFileSync(path.join(CASES, name, file), 'utf8');
@@ -75,6 +75,11 @@ describe('the published bugs of servers', () => {
     expect(found.map(({ name }) => name)).toEqual(names);
   });
 
+  it('give a command the size of their cluster once', () => {
+    const bug = named('etcd-single-node-write');
+    expect(withClusterSize(bug, withClusterSize(bug, ['test']))).toEqual(['test', '--nodes', '1']);
+  });
+
   it('are selected apart from the libraries', () => {
     expect(readCases('^sqlite-')).toEqual([]);
     expect(readServerCases('^ioredis-')).toEqual([]);
@@ -82,7 +87,7 @@ describe('the published bugs of servers', () => {
 
   it('have a fixed release, a safe setting of the affected one, or neither', () => {
     const [released, safe] = [named('etcd-single-node-write'), named('redis-torn-aof')];
-    expect(versionSetUp(released, 'fixed')).toEqual({ release: released.fixed, args: ['--nodes', '1'] });
+    expect(versionSetUp(released, 'fixed')).toEqual({ release: released.fixed, args: [] });
     expect(versionSetUp(safe, 'affected')).toEqual({ release: safe.affected, args: [] });
     expect(versionSetUp(safe, 'fixed')).toEqual({
       release: safe.affected,

@@ -48,10 +48,14 @@ async function programDirectories(release: Release): Promise<string[]> {
 export function versionSetUp(bug: ServerCase, version: Version): { release: Release; args: string[] } {
   const chosen = bug[version];
   if (chosen === undefined) throw new Error(`${bug.name} has no fixed version and no safe setting`);
-  const args = bug.nodes === undefined ? [] : ['--nodes', String(bug.nodes)];
-  if (!('set' in chosen)) return { release: chosen, args };
-  const settings = Object.entries(chosen.set).flatMap((setting) => ['--set', setting.join('=')]);
-  return { release: bug.affected, args: [...args, ...settings] };
+  if (!('set' in chosen)) return { release: chosen, args: [] };
+  const args = Object.entries(chosen.set).flatMap((setting) => ['--set', setting.join('=')]);
+  return { release: bug.affected, args };
+}
+
+/** A reproduce command already has `--nodes`, and a second one would make a list of hosts. */
+export function withClusterSize({ nodes }: ServerCase, args: readonly string[]): readonly string[] {
+  return nodes === undefined || args.includes('--nodes') ? args : [...args, '--nodes', String(nodes)];
 }
 
 /** The directory has the server's target as `target.yaml`, with the files beside it and those of the case. */
