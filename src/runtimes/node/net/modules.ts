@@ -1,5 +1,5 @@
 /** The network modules of a simulated Node program. */
-import type { BuiltinFactory } from '../host.ts';
+import type { ProgramHost } from '../program-host.ts';
 import { createDgram } from './dgram.ts';
 import { createDns } from './dns.ts';
 import { createFetchGlobals } from './fetch/fetch.ts';
@@ -8,7 +8,7 @@ import { createNet } from './net.ts';
 import { createHttp2, createHttps, createTls } from './unsupported.ts';
 
 /** By module name. `fetch` is not a module: it holds the globals that use the network. */
-export const NET_MODULES: Record<string, BuiltinFactory> = {
+export const NET_MODULES: Record<string, (host: ProgramHost) => object> = {
   net: createNet,
   http: createHttp,
   dgram: createDgram,

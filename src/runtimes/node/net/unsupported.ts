@@ -1,14 +1,19 @@
 /**
  * `tls`, `https` and `http2`. Libraries import them whether or not they use them, so they load, and their
  * classes can be extended. Opening a connection or a server ends the run with an error that names the API.
+ * The exception is the HTTP/2 session of a gRPC client.
  */
 import { EventEmitter } from 'node:events';
 import type http from 'node:http';
 import { createRequire } from 'node:module';
+import type { Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { rejectingEach } from '../builtins/unsupported.ts';
 import type { NodeHost } from '../host.ts';
+import type { ProgramHost } from '../program-host.ts';
+import { ClientSession } from './http2/session.ts';
 import { legacyClass } from './legacy-class.ts';
+import { ProgramNetwork } from './program-network.ts';
 
 /** Exports of a real module that do no I/O. It is loaded late, because most runs do not need it. */
 function harmless(module: string, names: readonly string[]): Record<string, unknown> {
@@ -54,7 +59,16 @@ export function createHttps(host: NodeHost): object {
   };
 }
 
-export function createHttp2(host: NodeHost): object {
+export function createHttp2(host: ProgramHost): object {
+  const connect = (authority: string, options?: { createConnection?(url: URL): Socket }): ClientSession => {
+    const url = new URL(authority);
+    // A server moves to the native runtime, which has all of HTTP/2. A client has no other runtime.
+    if (!host.spec.isEmbedded || url.protocol !== 'http:' || options?.createConnection === undefined)
+      return host.unsupported('http2.connect');
+    const defer = (fn: () => void): void => ProgramNetwork.of(host).defer(fn);
+    const unsupported = (api: string): never => host.unsupported(api);
+    return new ClientSession({ defer, unsupported }, url.host, options.createConnection(url));
+  };
   const settings = ['getDefaultSettings', 'getPackedSettings', 'getUnpackedSettings'];
   return {
     ...harmless('http2', [
@@ -64,11 +78,7 @@ export function createHttp2(host: NodeHost): object {
       'Http2ServerRequest',
       'Http2ServerResponse',
     ]),
-    ...rejectingEach(host, 'http2.', [
-      'connect',
-      'createServer',
-      'createSecureServer',
-      'performServerHandshake',
-    ]),
+    ...rejectingEach(host, 'http2.', ['createServer', 'createSecureServer', 'performServerHandshake']),
+    connect,
   };
 }
