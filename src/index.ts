@@ -414,6 +414,7 @@ export {
 export type {
   AmqpDescription,
   ClientDescription,
+  GrpcDescription,
   HttpDescription,
   MqttDescription,
   RedisDescription,

@@ -128,6 +128,7 @@ export {
   type GeneratorFn,
   type GeneratorLike,
   type GoneFailure,
+  type GrpcDescription,
   History,
   type HistorySource,
   type HistoryTraits,

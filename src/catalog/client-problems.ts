@@ -121,7 +121,7 @@ function* operationProblems(
 ): Problems {
   const { operations, hasFixedKeys } = CONTRACTS[workload]!;
   const usedBy = ({ given, operations: all }: Section, f: string): string[] =>
-    placeholdersIn([all.get(f)?.map(templatesIn), given.headers]).map(({ name }) => name);
+    placeholdersIn([all.get(f)?.map(templatesIn), given.headers, given.metadata]).map(({ name }) => name);
   const hasKeys =
     hasFixedKeys &&
     sections.some((each) => [...each.operations.keys()].some((f) => usedBy(each, f).includes('key')));

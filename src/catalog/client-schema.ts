@@ -121,6 +121,16 @@ const COMMAND = v.union(
   'a command, as a text or a list of words',
 );
 const REDIS_STEPS = stepsOf({ command: COMMAND }, 'a command');
+const GRPC_STEPS = stepsOf({ call: text, message: json, metadata: fields }, 'a method');
+const PROTO = 'a .proto file, or a list of them';
+const GRPC_OPTIONS = {
+  role: ENDPOINT.role,
+  port: ENDPOINT.port,
+  proto: oneOf({ string: text, list: v.pipe(listOf(text), v.minLength(1, PROTO)) }, PROTO),
+  importPaths: v.optional(listOf(text, 'a list of directories')),
+  metadata: fields,
+  tls: TLS_OPTION,
+};
 
 const MESSAGES = {
   enqueue: v.optional(strictFields({ to: optionalText, json, body })),
@@ -206,14 +216,14 @@ function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
 }
 
 function schemaOf(workload: string): v.GenericSchema {
-  const section = (steps: v.GenericSchema, own: v.ObjectEntries) => {
+  const section = (steps: v.GenericSchema, own: v.ObjectEntries, endpoint: v.ObjectEntries = ENDPOINT) => {
     const names = [...Object.keys(CONTRACTS[workload]!.operations), 'setUp', 'afterStart'];
     const resources = workload === 'resources' ? resourceFields(steps) : {};
     return v.optional(
       strictFields({
         ...Object.fromEntries(names.map((name) => [name, steps])),
         ...resources,
-        ...ENDPOINT,
+        ...endpoint,
         ...own,
       }),
     );
@@ -225,7 +235,8 @@ function schemaOf(workload: string): v.GenericSchema {
   const http = section(HTTP_STEPS, HTTP_OPTIONS);
   if (workload === 'resources') return strictFields({ http, postgres: sql, mysql: sql, check });
   const redis = section(REDIS_STEPS, { database: v.optional(integerFrom(0)) });
-  return strictFields({ http, postgres: sql, mysql: sql, redis, ...OPTIONS[workload], check });
+  const grpc = section(GRPC_STEPS, GRPC_OPTIONS, {});
+  return strictFields({ http, postgres: sql, mysql: sql, redis, grpc, ...OPTIONS[workload], check });
 }
 
 /** By workload. */

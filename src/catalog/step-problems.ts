@@ -1,5 +1,6 @@
 /** Validates the steps of a client description, and the placeholders of any description. */
-import { alternativesOf, hasValue, REJECTIONS } from '../clients/condition.ts';
+import { alternativesOf, CONDITION_NAMES, hasValue, REJECTIONS } from '../clients/condition.ts';
+import { SERVER_ERRORS, STATUSES } from '../clients/grpc/statuses.ts';
 import type { Step } from '../clients/protocol.ts';
 import type { Section } from '../clients/sections.ts';
 import { statementProblem } from '../clients/sql/statement.ts';
@@ -34,7 +35,7 @@ export function* stepsProblems(section: Section, f: string, known: readonly stri
     yield* placeholderProblems(templatesIn(step), [...known, ...earlier, ...paging], path);
     if (section.protocol === 'http' && (step.request ?? step.graphql) === undefined)
       yield problemAt(path, 'needs "request" or "graphql"');
-    const predicate = stepProblem(step, f);
+    const predicate = stepProblem(step, f) ?? (step.call === undefined ? undefined : grpcProblem(step));
     if (predicate !== undefined) yield problemAt(path, predicate);
   }
 }
@@ -63,7 +64,7 @@ function stepProblem(step: Step, f: string): string | undefined {
   if (variables !== undefined && graphql === undefined) return 'has "variables", which is only for "graphql"';
   const argument = /:\s*"?(\{[\w.|]+\})/.exec(graphql ?? '')?.[1];
   if (argument !== undefined) return `has ${argument} in "graphql", which is sent as it is; use "variables"`;
-  const unquoted = unquotedPlaceholder(json ?? variables);
+  const unquoted = unquotedPlaceholder(json ?? variables ?? step.message);
   if (unquoted !== undefined)
     return `has {${unquoted}} without quotes, which YAML reads as an object; write '{${unquoted}}'`;
   if (within !== undefined && (until === undefined || f === 'effects'))
@@ -84,6 +85,25 @@ function stepProblem(step: Step, f: string): string | undefined {
     return `has a bad "pattern": ${messageOf(error)}`;
   }
   return sql === undefined ? undefined : statementProblem(sql, f !== 'setUp' && f !== 'afterStart');
+}
+
+function grpcProblem(step: Step): string | undefined {
+  for (const name of CONDITION_NAMES)
+    for (const each of alternativesOf(step[name])) {
+      const { error, contains, status, rows } = typeof each === 'object' ? each : { error: each };
+      if ((status ?? rows) !== undefined)
+        return `has "${status === undefined ? 'rows' : 'status'}" under "${name}"; a gRPC status goes in "error"`;
+      if (error === undefined) continue;
+      const code = STATUSES[error as number] ?? String(error);
+      if (!STATUSES.includes(code, 1))
+        return `has under "${name}" an ${unknownName('error status', code, STATUSES.slice(1))}`;
+      if (name in REJECTIONS && SERVER_ERRORS.includes(code) && contains === undefined)
+        return (
+          `lists ${code} under "${name}", but such a call may have taken effect; ` +
+          `add the server's message, as in { error: ${code}, contains: TEXT }`
+        );
+    }
+  return undefined;
 }
 
 function pagingProblem(step: Step, f: string): string | undefined {

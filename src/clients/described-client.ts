@@ -60,7 +60,8 @@ async function checkRequirements(
   sections: readonly Section[],
   isSimulated: boolean,
 ): Promise<void> {
-  for (const { protocol, given } of sections) {
+  for (const section of sections) {
+    const { protocol, given } = section;
     const place = `clients.${workload}.${protocol}`;
     const variables = placeholdersIn(given).flatMap(({ name }) => /^env\.(.*)/.exec(name)?.[1] ?? []);
     const unset = variables.find((name) => process.env[name] === undefined);
@@ -76,11 +77,13 @@ async function checkRequirements(
           'use --on local, or let the server offer plain HTTP and remove "tls"',
       );
     if (given.tls) await (await import('./http/tls.ts')).tlsOptions(given.tls);
-    const { library } = PROTOCOLS[protocol];
+    const { library, check } = PROTOCOLS[protocol];
     await library?.load().catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
-      const message = `${place} needs the package "${library.name}"; run: npm install --save-dev ${library.name}`;
+      const needed = library.names.map((name) => `the package "${name}"`).join(' and ');
+      const message = `${place} needs ${needed}; run: npm install --save-dev ${library.names.join(' ')}`;
       throw new BadInputError('missing-package', message, error);
     });
+    await check?.(section, place);
   }
 }

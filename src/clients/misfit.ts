@@ -22,6 +22,7 @@ export function isRejected({ completion: { type, error, message }, exchanges }: 
   if (error === 'response-too-large') return true;
   if (error === 'rate-limited') return false;
   if (type === 'ok' || response === undefined) return error === 'client-error';
+  if (response.isServerError) return false;
   if (status >= 500 || RETRY_STATUSES.includes(status) || error === 'not-leader') return false;
   // An error inside a transaction is `unavailable` too, but has a message.
   return error !== 'connection-lost' && (error !== 'unavailable' || message !== undefined);

@@ -3,6 +3,8 @@ import type { Completion } from '../core/history/op.ts';
 import type {
   AmqpDescription,
   GraphqlStep,
+  GrpcDescription,
+  GrpcStep,
   HttpDescription,
   HttpStep,
   MessageStep,
@@ -17,7 +19,7 @@ import type { Attempt } from './link.ts';
 import type { Variables } from './template.ts';
 
 /** A step of any protocol. The schema has ensured that it has the fields of its own. */
-export type Step = Partial<HttpStep & GraphqlStep & SqlStep & RedisStep & MessageStep> & {
+export type Step = Partial<HttpStep & GraphqlStep & SqlStep & RedisStep & GrpcStep & MessageStep> & {
   /** The protocol's conditions. Unlike those of the description, they say nothing about earlier steps. */
   readonly defaults?: ResponseMapping | undefined;
   /** A URL from a response. It replaces the path and the query of `request`. */
@@ -30,6 +32,8 @@ export interface Response {
   /** False for an error, or for an HTTP status other than 2xx. */
   readonly isSuccess: boolean;
   readonly status?: number;
+  /** Like a status of 5xx, the error does not show that the request is wrong. */
+  readonly isServerError?: boolean;
   /** The codes under which a condition can name the error. */
   readonly errorCodes?: readonly string[];
   /** The operation error, if the protocol guarantees that this failed request had no effect. */
@@ -99,6 +103,7 @@ export interface Descriptions {
   postgres: SqlDescription;
   mysql: SqlDescription;
   redis: RedisDescription;
+  grpc: GrpcDescription;
   mqtt: MqttDescription;
   amqp: AmqpDescription;
 }

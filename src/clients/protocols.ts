@@ -1,12 +1,15 @@
 /** The protocols of descriptions. A driver is loaded when it is first used. */
 import type { DefaultMapping, Descriptions, Driver, DriverHost, ProtocolName } from './protocol.ts';
+import type { Section } from './sections.ts';
 
 export interface Protocol<Description> {
   readonly port?: number;
   /** The field of a step that a plain string stands for. A broker has none. */
-  readonly shorthand?: 'request' | 'sql' | 'command';
-  /** The optional peer dependency that it needs. */
-  readonly library?: { readonly name: string; load(): Promise<unknown> };
+  readonly shorthand?: 'request' | 'sql' | 'command' | 'call';
+  /** The optional peer dependencies that it needs. */
+  readonly library?: { readonly names: readonly string[]; load(): Promise<unknown> };
+  /** Throws `BadInputError` if the steps do not fit the files that the section names. */
+  check?(section: Section, place: string): Promise<void>;
   readonly defaults?: DefaultMapping;
   driver(description: Description, host: DriverHost): Promise<Driver>;
 }
@@ -46,14 +49,20 @@ export const PROTOCOLS: { readonly [Name in ProtocolName]: Protocol<Descriptions
     defaults: redisDefaults,
     driver: async (description) => (await import('./redis/driver.ts')).redisDriver(description),
   },
+  grpc: {
+    shorthand: 'call',
+    library: { names: ['@grpc/grpc-js', '@grpc/proto-loader'], load: () => import('./grpc/driver.ts') },
+    check: async (section, place) => (await import('./grpc/driver.ts')).checkSteps(section, place),
+    driver: async (description) => (await import('./grpc/driver.ts')).grpcDriver(description),
+  },
   mqtt: {
     port: 1883,
-    library: { name: 'mqtt', load: () => import('./mqtt.ts') },
+    library: { names: ['mqtt'], load: () => import('./mqtt.ts') },
     driver: async (description) => new (await import('./mqtt.ts')).MqttDriver(description),
   },
   amqp: {
     port: 5672,
-    library: { name: 'amqplib', load: () => import('./amqp.ts') },
+    library: { names: ['amqplib'], load: () => import('./amqp.ts') },
     driver: async (description) => (await import('./amqp.ts')).amqpDriver(description),
   },
 };

@@ -10,7 +10,7 @@ type Duration = number | string;
 export interface ResponsePattern {
   /** The HTTP status. */
   readonly status?: number;
-  /** An SQLSTATE, the name or number of a MySQL error, or the first word of a Redis error. */
+  /** An SQLSTATE, the name or number of a MySQL error, the first word of a Redis error, or a gRPC status. */
   readonly error?: string | number;
   /** The number of rows that an SQL statement returned or matched. */
   readonly rows?: number;
@@ -100,6 +100,15 @@ export interface RedisStep extends ResponseMapping {
   readonly command: string | readonly (string | number)[];
 }
 
+/** One unary gRPC call. */
+export interface GrpcStep extends ResponseMapping {
+  /** The method, as in `package.Service/Method`. The package and the service are optional. */
+  readonly call: string;
+  /** The request, with the field names of the `.proto` file. Bytes are base64. */
+  readonly message?: unknown;
+  readonly metadata?: Fields;
+}
+
 type Steps<Step> = string | Step | readonly (string | Step)[];
 
 /** The operations of all workloads that a description can serve. */
@@ -167,6 +176,17 @@ export interface RedisDescription extends Endpoint, Operations<RedisStep> {
   readonly database?: number;
 }
 
+/** Operations as gRPC calls. */
+export interface GrpcDescription extends Pick<Endpoint, 'role' | 'port'>, Operations<GrpcStep> {
+  /** The `.proto` files of the services. */
+  readonly proto: string | readonly string[];
+  /** The directories in which imports are looked up, before those of the `proto` files. */
+  readonly importPaths?: readonly string[];
+  /** Metadata of every call. */
+  readonly metadata?: Fields;
+  readonly tls?: boolean | TlsDescription;
+}
+
 /** A message that a broker receives or delivers. */
 export interface MessageStep extends Pick<ResponseMapping, 'result' | 'decode' | 'pattern'> {
   /** The MQTT topic, or the AMQP queue or routing key. */
@@ -205,6 +225,7 @@ export interface ClientDescription {
   readonly postgres?: SqlDescription;
   readonly mysql?: SqlDescription;
   readonly redis?: RedisDescription;
+  readonly grpc?: GrpcDescription;
   readonly mqtt?: MqttDescription;
   readonly amqp?: AmqpDescription;
   /** How long `effects` and `dequeue` wait for what was acknowledged. Default: 30 s and 2 s. */

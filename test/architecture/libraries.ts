@@ -43,6 +43,8 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   mysql2: { home: /^src\/clients\/sql\//, heavy: true },
   mqtt: { home: /^src\/clients\/mqtt\.ts$/, heavy: true },
   amqplib: { home: /^src\/clients\/amqp\.ts$/, heavy: true },
+  '@grpc/grpc-js': { home: /^src\/clients\/grpc\//, heavy: true },
+  '@grpc/proto-loader': { home: /^src\/clients\/grpc\//, heavy: true },
   execa: { home: /^src\/(deployments|engine|cli)[./]/, heavy: true },
   '@nats-io/jetstream': { home: /^targets\/external\/nats\//, heavy: true },
   '@nats-io/transport-node': { home: /^targets\/external\/nats\//, heavy: true },
