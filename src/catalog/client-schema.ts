@@ -111,7 +111,8 @@ const COMMAND = v.union(
   'a command, as a text or a list of words',
 );
 const REDIS_STEPS = stepsOf({ command: COMMAND }, 'a command');
-const GRPC_STEPS = stepsOf({ call: text, message: json, metadata: fields }, 'a method');
+const GRPC_STEP = { call: text, message: json, metadata: fields };
+const GRPC_STEPS = stepsOf(GRPC_STEP, 'a method');
 const PROTO = 'a .proto file, or a list of them';
 const GRPC_OPTIONS = {
   role: ENDPOINT.role,
@@ -233,6 +234,7 @@ function feedOperations(step: v.ObjectEntries, opening: v.ObjectEntries, oneKey:
 
 const stream = v.picklist(['json-lines', 'sse', 'websocket'], 'json-lines, sse or websocket');
 const HTTP_FEED = feedOperations(HTTP_STEP, { ...HTTP_REQUEST, request: text, stream }, HTTP_REQUEST);
+const GRPC_FEED = feedOperations(GRPC_STEP, GRPC_STEP, { ...GRPC_STEP, call: optionalText });
 
 function schemaOf(workload: string): v.GenericSchema {
   const section = (steps: v.GenericSchema, own: v.ObjectEntries, endpoint: v.ObjectEntries = ENDPOINT) => {
@@ -253,7 +255,8 @@ function schemaOf(workload: string): v.GenericSchema {
   if (workload === 'append') return strictFields({ postgres: sql, mysql: sql, check });
   if (workload === 'watch') {
     const options = { keyPrefix: optionalText, firstRevision: v.optional(integerFrom(0)), check };
-    return strictFields({ http: section(HTTP_STEPS, { ...HTTP_OPTIONS, ...HTTP_FEED }), ...options });
+    const grpc = section(GRPC_STEPS, { ...GRPC_OPTIONS, ...GRPC_FEED }, {});
+    return strictFields({ http: section(HTTP_STEPS, { ...HTTP_OPTIONS, ...HTTP_FEED }), grpc, ...options });
   }
   const http = section(HTTP_STEPS, HTTP_OPTIONS);
   if (workload === 'resources') return strictFields({ http, postgres: sql, mysql: sql, check });

@@ -52,7 +52,7 @@ export const PROTOCOLS: { readonly [Name in ProtocolName]: Protocol<Descriptions
   grpc: {
     shorthand: 'call',
     library: { names: ['@grpc/grpc-js', '@grpc/proto-loader'], load: () => import('./grpc/driver.ts') },
-    check: async (section, place) => (await import('./grpc/driver.ts')).checkSteps(section, place),
+    check: async (section, place) => (await import('./grpc/step-check.ts')).checkSteps(section, place),
     driver: async (description) => (await import('./grpc/driver.ts')).grpcDriver(description),
   },
   mqtt: {

@@ -101,8 +101,8 @@ export interface RedisStep extends ResponseMapping {
   readonly command: string | readonly (string | number)[];
 }
 
-/** One unary gRPC call. */
-export interface GrpcStep extends ResponseMapping {
+/** One gRPC call. It is unary, except in the operation `watch`. */
+export interface GrpcStep extends ResponseMapping, FeedFields {
   /** The method, as in `package.Service/Method`. The package and the service are optional. */
   readonly call: string;
   /** The request, with the field names of the `.proto` file. Bytes are base64. */

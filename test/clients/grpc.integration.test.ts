@@ -153,6 +153,73 @@ describe('outcomes', () => {
   });
 });
 
+describe('a change feed', () => {
+  const WATCH = {
+    call: 'Follow',
+    message: { revision: '{from}' },
+    changes: { key: 'key', value: 'value', revision: 'revision' },
+    compacted: { when: 'OUT_OF_RANGE' },
+  };
+  const feedOf = (watch, port = 1) => {
+    const clients = { watch: { grpc: { proto: `${DIRECTORY}/store.proto`, watch: { ...WATCH, ...watch } } } };
+    return resolveClients(clients, () => [port]).watch.described;
+  };
+
+  /** Returns a function that performs a watch, and repeats it while the stream has nothing to report. */
+  async function watching(watch, handler) {
+    const server = new Server();
+    server.addService(SERVICE, { Follow: handler, Talk: handler });
+    const port = await promisify(server.bindAsync).call(
+      server,
+      `${NODE.host}:0`,
+      ServerCredentials.createInsecure(),
+    );
+    const client = feedOf(watch, port).open({}).client(NODE);
+    onTestFinished(() => {
+      client.close();
+      server.forceShutdown();
+    });
+    return async (from) => {
+      for (;;) {
+        const completion = await client.invoke({ f: 'watch', value: { from } });
+        if (!['empty', 'unavailable'].includes(completion.error)) return completion;
+      }
+    };
+  }
+
+  it('delivers the messages of a server stream, and then its status', async () => {
+    const watch = await watching({}, (call) => {
+      call.write({ key: 1, value: 7, revision: call.request.revision });
+      call.emit('error', { code: status.OUT_OF_RANGE });
+    });
+    expect(await watch(5)).toEqual({ type: 'ok', value: { events: [[5, 1, 7]], next: 6 } });
+    expect((await watch(6)).value).toHaveProperty('compacted');
+  });
+
+  it('reports an undeclared status', async () => {
+    const watch = await watching({}, (call) => call.emit('error', { code: status.NOT_FOUND, details: 'no' }));
+    expect(await watch(1)).toMatchObject({ type: 'fail', message: expect.stringContaining('NOT_FOUND: no') });
+  });
+
+  it('requests progress on a bidirectional stream', async () => {
+    const progress = { when: { body: { key: -1 } }, revision: 'revision', send: { key: -1 } };
+    const watch = await watching({ call: 'Talk', progress }, (call) => {
+      call.sendMetadata(new Metadata());
+      call.on('data', ({ key }) => key === -1 && call.write({ key, revision: 9 }));
+    });
+    expect(await watch(1)).toMatchObject({ type: 'ok', value: { events: [], next: 10 } });
+  });
+
+  it.each([
+    [{ call: 'Put' }, 'does not return a stream'],
+    [{ progress: { send: {} } }, 'takes only one message'],
+    [{ oneKey: { message: { kee: '{key}' } } }, 'unknown field "kee"'],
+    [{ closed: { body: { done: true } } }, 'closed.body has an unknown field'],
+  ])('with %j does not fit its .proto file', async (watch, message) => {
+    await expect(feedOf(watch).checkRequirements()).rejects.toThrow(message);
+  });
+});
+
 describe('a description', () => {
   const echo = (message) => ({ write: { call: 'Echo', message } });
 

@@ -91,7 +91,8 @@ export function noticesIn(step: Step, message: Response, reading: Reading): Noti
     return [{ kind: 'compacted', oldest: oldest === undefined ? undefined : revisionAt(oldest) }];
   }
   if (is(closed)) return [{ kind: 'closed' }];
-  if (!message.isSuccess) throw new Unexpected(`the status is ${message.status}`, { status: message.status });
+  const { isSuccess, status, text } = message;
+  if (!isSuccess) throw new Unexpected(`the status is ${status ?? text}`, { status });
   const notices: Notice[] = changesIn(changes!, message, reading);
   if (progress !== undefined && is(progress.when))
     notices.push({ kind: 'progress', revision: revisionAt(progress.revision) });

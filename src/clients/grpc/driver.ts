@@ -1,9 +1,8 @@
-/** Unary gRPC calls over one connection per client. The library neither retries a call nor balances it. */
+/** gRPC calls over one connection per client. The library neither retries a call nor balances it. */
 import { isIPv6 } from 'node:net';
 import {
   type ChannelCredentials,
   Client,
-  type ClientUnaryCall,
   connectivityState,
   credentials,
   Metadata,
@@ -11,7 +10,6 @@ import {
 } from '@grpc/grpc-js';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import type { GrpcDescription } from '../../target/client-description.ts';
-import { alternativesOf, CONDITION_NAMES } from '../condition.ts';
 import { jsonText } from '../exact-number.ts';
 import { tlsOptions } from '../http/tls.ts';
 import {
@@ -25,10 +23,10 @@ import {
   type Step,
 } from '../protocol.ts';
 import { Unexpected } from '../result.ts';
-import type { Section } from '../sections.ts';
+import type { Stream, StreamListener } from '../stream.ts';
 import { fillData, fillFields, type Variables } from '../template.ts';
 import { checkedMessage } from './message-check.ts';
-import { type Method, ProtoFiles, type ProtoType } from './proto-files.ts';
+import { type Method, ProtoFiles } from './proto-files.ts';
 import { SERVER_ERRORS, STATUSES } from './statuses.ts';
 
 const CHANNEL_OPTIONS = {
@@ -42,6 +40,13 @@ const CHANNEL_OPTIONS = {
   'grpc.max_receive_message_length': 256 << 20,
 };
 const HEALTH_CHECK = '/grpc.health.v1.Health/Check';
+
+interface PreparedCall {
+  readonly method: Method;
+  readonly text: string;
+  readonly bytes: Buffer;
+  readonly metadata: Metadata;
+}
 
 const unchanged = (bytes: Buffer): Buffer => bytes;
 
@@ -62,35 +67,6 @@ export async function grpcDriver(description: GrpcDescription): Promise<Driver> 
       return new GrpcConnection(client, files, description);
     },
   };
-}
-
-/** Checks the steps against the `.proto` files before a run. `place` is the path of the section. */
-export function checkSteps({ given, setUp, afterStart, operations }: Section, place: string): void {
-  let at = place;
-  const checkBodies = (type: ProtoType, condition: Step['ok'], field: string): void => {
-    for (const each of alternativesOf(condition).filter((pattern) => typeof pattern === 'object')) {
-      if (each.body !== undefined) checkedMessage(type, each.body, `${field}.body`, true);
-      checkBodies(type, each.not, `${field}.not`);
-    }
-  };
-  try {
-    const files = new ProtoFiles(given as unknown as GrpcDescription);
-    for (const [f, steps] of [...Object.entries({ setUp, afterStart }), ...operations])
-      for (const step of steps) {
-        at = `${place}.${f}`;
-        const { name, definition, request, response } = files.method(step.call!);
-        if (definition.requestStream || definition.responseStream)
-          throw new BadInputError(
-            'bad-description',
-            `${name} is a streaming method, but a step is a unary call`,
-          );
-        checkedMessage(request, step.message ?? {}, 'message', true);
-        for (const field of CONDITION_NAMES) checkBodies(response, step[field], field);
-      }
-  } catch (error) {
-    if (!(error instanceof BadInputError)) throw error;
-    throw new BadInputError('bad-description', `${at}: ${error.message}`, error);
-  }
 }
 
 /** No call starts before the connection is ready, which is the only proof that a failed one was not sent. */
@@ -123,7 +99,7 @@ class GrpcConnection implements Connection {
   readonly #client: Client;
   readonly #files: ProtoFiles;
   readonly #description: GrpcDescription;
-  #call: ClientUnaryCall | undefined;
+  #call: { cancel(): void } | undefined;
 
   constructor(client: Client, files: ProtoFiles, description: GrpcDescription) {
     this.#client = client;
@@ -136,15 +112,44 @@ class GrpcConnection implements Connection {
   }
 
   request(step: Step, variables: Variables): Request {
-    const method = this.#files.method(step.call!);
-    const message = fillData(step.message ?? {}, variables);
-    const bytes = method.definition.requestSerialize(checkedMessage(method.request, message, 'message'));
-    const metadata = metadataOf(fillFields({ ...this.#description.metadata, ...step.metadata }, variables));
+    const call = this.#prepared(step, variables);
     return {
-      text: `${method.name} ${jsonText(message)}`,
-      isReadOnly: method.definition.options.idempotency_level === 'NO_SIDE_EFFECTS',
-      send: () => this.#send(method, bytes, metadata),
+      text: call.text,
+      isReadOnly: call.method.definition.options.idempotency_level === 'NO_SIDE_EFFECTS',
+      send: () => this.#send(call),
     };
+  }
+
+  openStream(step: Step, variables: Variables, listener: StreamListener): Stream {
+    const { method, text, bytes, metadata } = this.#prepared(step, variables);
+    const { path, requestStream } = method.definition;
+    const headers: Record<string, string> = {};
+    const deliver = (message: () => Response): void => {
+      try {
+        listener.onMessage(message());
+      } catch (error) {
+        listener.onEnd(error);
+      }
+    };
+    let failure: StatusObject | undefined;
+    // On the wire, a server-streaming call is a bidirectional one whose client sends only one message.
+    const call = this.#client.makeBidiStreamRequest(path, unchanged, unchanged, metadata);
+    this.#call = call;
+    call.on('metadata', (received: Metadata) => {
+      Object.assign(headers, fieldsOf(received));
+      listener.onOpen();
+    });
+    call.on('data', (reply: Buffer) => deliver(() => decoded(method, reply, headers)));
+    // The library reports the status before the messages that it has buffered.
+    call.on('error', (status: Error & StatusObject) => (failure = status));
+    call.on('end', () => {
+      if (failure !== undefined) deliver(() => this.#failure(failure!, headers));
+      listener.onEnd();
+    });
+    call.write(bytes);
+    if (requestStream) return { text, send: (data) => void call.write(encoded(method, data)) };
+    call.end();
+    return { text };
   }
 
   close(): void {
@@ -152,29 +157,26 @@ class GrpcConnection implements Connection {
     this.#client.close();
   }
 
-  async #send({ definition, response }: Method, request: Buffer, metadata: Metadata): Promise<Response> {
+  #prepared(step: Step, variables: Variables): PreparedCall {
+    const method = this.#files.method(step.call!);
+    const message = fillData(step.message ?? {}, variables);
+    const metadata = metadataOf(fillFields({ ...this.#description.metadata, ...step.metadata }, variables));
+    return { method, text: `${method.name} ${jsonText(message)}`, bytes: encoded(method, message), metadata };
+  }
+
+  async #send({ method, bytes, metadata }: PreparedCall): Promise<Response> {
     if (!this.isOpen) throw new NotSent('the connection is closed');
     const headers: Record<string, string> = {};
-    const addHeaders = (received: Metadata): void => {
-      for (const [name, value] of Object.entries(received.getMap()))
-        headers[name] = typeof value === 'string' ? value : value.toString('base64');
-    };
-    const [status, bytes] = await new Promise<[StatusObject | null, Buffer | undefined]>((resolve) => {
+    const [status, reply] = await new Promise<[StatusObject | null, Buffer | undefined]>((resolve) => {
       this.#call = this.#client
-        .makeUnaryRequest(definition.path, unchanged, unchanged, request, metadata, (error, reply) =>
-          resolve([error, reply]),
+        .makeUnaryRequest(method.definition.path, unchanged, unchanged, bytes, metadata, (error, received) =>
+          resolve([error, received]),
         )
-        .on('metadata', addHeaders)
-        .on('status', (trailers: StatusObject) => addHeaders(trailers.metadata));
+        .on('metadata', (received: Metadata) => Object.assign(headers, fieldsOf(received)))
+        .on('status', (trailers: StatusObject) => Object.assign(headers, fieldsOf(trailers.metadata)));
     });
     this.#call = undefined;
-    if (status !== null) return this.#failure(status, headers);
-    try {
-      const body = definition.responseDeserialize(bytes!);
-      return { isSuccess: true, headers, body, text: jsonText(body) };
-    } catch (error) {
-      throw new Unexpected(`the response is not a ${response.fullName}: ${messageOf(error)}`);
-    }
+    return status === null ? decoded(method, reply!, headers) : this.#failure(status, headers);
   }
 
   /** Throws if the library has made up the status, so that no condition can take it for the server's. */
@@ -186,6 +188,26 @@ class GrpcConnection implements Connection {
     const errorCodes = [name, String(status.code)];
     return { isSuccess: false, isServerError, errorCodes, headers, body: null, text };
   }
+}
+
+function encoded({ definition, request }: Method, message: unknown): Buffer {
+  return definition.requestSerialize(checkedMessage(request, message, 'message'));
+}
+
+function decoded(method: Method, bytes: Buffer, headers: Readonly<Record<string, string>>): Response {
+  try {
+    const body = method.definition.responseDeserialize(bytes);
+    return { isSuccess: true, headers, body, text: jsonText(body) };
+  } catch (error) {
+    throw new Unexpected(`the response is not a ${method.response.fullName}: ${messageOf(error)}`);
+  }
+}
+
+function fieldsOf(metadata: Metadata): Record<string, string> {
+  const entries = Object.entries(metadata.getMap());
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, typeof value === 'string' ? value : value.toString('base64')]),
+  );
 }
 
 function metadataOf(fields: Readonly<Record<string, string>>): Metadata {
