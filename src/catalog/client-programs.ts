@@ -1,4 +1,4 @@
-/** Locates the programs, certificates and `.proto` files of a YAML file's clients, which run beside faultline. */
+/** Locates the programs and files of a YAML file's clients, which run beside faultline. */
 import path from 'node:path';
 import type { ClientDescription } from '../target/client-description.ts';
 import type { GivenClients } from '../target/server-target.ts';

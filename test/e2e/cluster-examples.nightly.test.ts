@@ -8,7 +8,14 @@ import { isInstalled } from '../installed.ts';
 import { titled } from '../titled.ts';
 
 const DIRECTORY = new URL('../../examples/clusters/', import.meta.url);
-const EXAMPLES = ['consul.yaml', 'etcd.yaml', 'opensearch.yaml', 'patroni.yaml', 'syncobj.yaml'];
+const EXAMPLES = [
+  'consul.yaml',
+  'etcd-grpc.yaml',
+  'etcd.yaml',
+  'opensearch.yaml',
+  'patroni.yaml',
+  'syncobj.yaml',
+];
 const RUN_MS_MAX = 1_200_000;
 
 it('every example is listed', () => {
