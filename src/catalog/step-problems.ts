@@ -92,7 +92,7 @@ function grpcProblem(step: Step): string | undefined {
     for (const each of alternativesOf(step[name])) {
       const { error, contains, status, rows } = typeof each === 'object' ? each : { error: each };
       if ((status ?? rows) !== undefined)
-        return `has "${status === undefined ? 'rows' : 'status'}" under "${name}"; a gRPC status goes in "error"`;
+        return `has "status" or "rows" under "${name}"; a gRPC status goes in "error"`;
       if (error === undefined) continue;
       const code = STATUSES[error as number] ?? String(error);
       if (!STATUSES.includes(code, 1))

@@ -38,7 +38,7 @@ it('exchanges bodies that exceed the windows, with padding and trailers', async 
   expect([trailers.done, received.equals(body)]).toEqual(['yes', true]);
 });
 
-it('decodes every character of a header, through a table that overflows and a block of two frames', async () => {
+it('decodes every character of a header, with a full table and a block of two frames', async () => {
   const session = await serving((stream, { echo }) =>
     stream.respond({ echo, via: 'v', 'www-authenticate': 'w' }, { endStream: true }),
   );
