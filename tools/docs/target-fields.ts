@@ -187,10 +187,35 @@ const BY_NAME: Descriptions = {
   upsert: 'An update of a missing record creates that record',
   listLimit: 'The length from which the server may cut a list',
   notFoundShapes: "How the application's own 404 looks",
+  keyPrefix: 'The text before the number in {key}',
+  firstRevision: 'The {from} of a watch of the whole history (default: 1)',
+  compact: 'The steps that allow the changes up to {revision} to be discarded',
+  watch: 'The request that streams all changes from the revision {from} on',
+  stream: 'How the response is divided into messages',
+  oneKey: 'The fields of the request that differ for a watch of the one key {key}',
+  changes: 'Where a response or a message has its changes',
+  progress: 'A message that promises that every change up to a revision has been delivered',
+  compacted: 'A response or a message that says that changes were discarded',
+  closed: 'A message with which the server ends the watch for another reason',
+  when: 'The condition that identifies the message',
+  revision: 'The path of the revision',
+  send: 'The message that requests a progress notice',
+  oldest: 'The path of the first revision that a watch may request',
+  through: 'The path of the last revision that was discarded',
 };
 
 /** Some names have another meaning in a map that has all of the fields in `beside`. */
 const EXCEPTIONS: readonly { beside: readonly string[]; fields: Descriptions }[] = [
+  {
+    beside: ['key', 'value', 'revision'],
+    fields: {
+      at: 'The path of the list of changes',
+      key: 'The path of the key within one change',
+      value: 'The path of the value within one change',
+      deleted: 'The condition under which a change is a deletion (default: it has no value)',
+    },
+  },
+  { beside: ['each', 'result'], fields: { each: 'The item of {writes} for one {key} and {value}' } },
   { beside: ['programs'], fields: { from: 'The directory {dir}, relative to the target file' } },
   {
     beside: ['each'],

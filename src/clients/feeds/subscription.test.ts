@@ -49,6 +49,16 @@ it('a write that the end of the stream cuts off is left for the next stream', as
   expect(await poll()).toMatchObject({ type: 'info', error: 'connection-lost' });
 });
 
+it.each([
+  ['only ends the stream if that has passed it', 1, 5, { type: 'info', error: 'connection-lost' }],
+  ['is reported if it is ahead of the stream', 1, 20, { compacted: 21 }],
+  ['is reported if the stream began after it', 8, 5, { compacted: 6 }],
+])('a compaction %s', async (_, from, through, expected) => {
+  const { poll } = subscribe({ from });
+  await poll({ type: 'progress', r: 9 });
+  expect(await poll({ type: 'gone', r: through })).toMatchObject(expected);
+});
+
 it('a progress notice releases a write that has lost a change', async () => {
   const { poll } = subscribe();
   const result = await poll({ r: 1, k: 0, v: 100 }, { type: 'progress', r: 1 });

@@ -157,9 +157,19 @@ export class Subscription {
 
   #note(notice: Notice): void {
     this.hasProgress ||= notice.kind === 'progress';
-    if (notice.kind === 'closed') this.#fail(new Error('the server has ended the watch'));
+    if (notice.kind === 'closed' || this.#isHarmlessCompaction(notice))
+      this.#fail(new Error('the server has ended the watch'));
     else if (notice.kind !== 'compacted') this.#cursor.add(notice);
     else this.#end({ type: 'ok', value: { compacted: notice.oldest ?? this.#fallbackRevision() } });
+  }
+
+  /**
+   * A server may judge a stream by its start, which it has indeed compacted. If the stream has already passed
+   * all compacted revisions, the current watch is not rejected, and continues on a new stream.
+   */
+  #isHarmlessCompaction(notice: Notice): boolean {
+    if (notice.kind !== 'compacted' || notice.oldest === undefined) return false;
+    return this.#options.from < notice.oldest && notice.oldest <= this.#cursor.reached;
   }
 
   #fallbackRevision(): number {
