@@ -117,6 +117,15 @@ export {
 export type { ProxyOutage } from './core/faults/proxy-outage.ts';
 export { invokeStop, ROLLOUT_PARAMETERS, rollouts, stopOp } from './core/faults/rollout.ts';
 export {
+  ANY_SITE,
+  leastTriedSites,
+  MEMBERSHIP_WORK,
+  matchesSite,
+  STALLED_CALLS,
+  stallTrialOf,
+  type ThreadStall,
+} from './core/faults/thread-stall.ts';
+export {
   eligibleNodes,
   isLeading,
   majorityOf,

@@ -1,6 +1,7 @@
 /** What only a cluster knows about the run on it. */
 
 import type { FileCoverage } from './code-coverage.ts';
+import type { SiteUse } from './faults/thread-stall.ts';
 import type { FileCallCounts } from './file-calls.ts';
 import type { FileDigest, HostLookup, NativeInput } from './fingerprint.ts';
 import type { NodeFacts } from './node-facts.ts';
@@ -26,6 +27,8 @@ export interface ClusterEvidence {
   readonly nodeFacts?: readonly NodeFacts[] | undefined;
   /** The calls with which simulated servers have changed their files under load. */
   readonly fileCalls?: FileCallCounts;
+  /** Set if the run has stalls of threads. */
+  readonly callSites?: readonly SiteUse[];
   /** The native programs, libraries and images that have run in the simulator. */
   readonly nativeFiles?: readonly NativeInput[];
   /** The real paths that simulated programs have looked up. */

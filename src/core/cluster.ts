@@ -10,6 +10,7 @@ import type { Crash } from './crash.ts';
 import type { Eventual } from './eventual.ts';
 import type { StepFault } from './faults/protocol-step.ts';
 import type { ProxyOutage } from './faults/proxy-outage.ts';
+import type { ThreadStall } from './faults/thread-stall.ts';
 import type { TriggerSource } from './faults/trigger.ts';
 import type { NewOp } from './history/history.ts';
 import type { Inspection } from './inspection.ts';
@@ -43,6 +44,8 @@ export type Capability =
   | 'process.kill'
   | 'process.pause'
   | 'process.stop'
+  // One thread of a native program can be held at a system call.
+  | 'process.stall'
   // The nodes have several versions; one of them may be another installation of faultline.
   | 'process.upgrade'
   | 'process.installation'
@@ -159,6 +162,14 @@ export interface StepFaults {
   arm(fault: StepFault): MaybePromise<Effect>;
   /** Ends all step faults. The evidence `byFault` has the effect of each, in the order of their arming. */
   heal(): MaybePromise<Effect>;
+}
+
+/** Faults that hold one thread at a system call. `ClusterView.callSites` lists those that have occurred. */
+export interface StallFaults {
+  /** Counts 0, because no thread has reached the call yet. */
+  arm(fault: ThreadStall): MaybePromise<Effect>;
+  /** Ends all stalls, and counts them. The nodes that they have crashed are left down. */
+  heal(): MaybePromise<Crashes>;
 }
 
 /** The resolver reports a temporary failure, denies that the name exists, or does not respond. */
@@ -383,6 +394,7 @@ export interface Faults {
   readonly connections?: ConnectionFaults;
   readonly proxy?: ProxyFaults;
   readonly steps?: StepFaults;
+  readonly stalls?: StallFaults;
   readonly dns?: DnsFaults;
   readonly process?: ProcessFaults;
   readonly deploys?: DeployFaults;

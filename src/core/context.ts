@@ -2,7 +2,9 @@
  * What a generator sees when it is asked for the next operation: the time, the free threads, a view of the
  * cluster, and randomness that depends only on the seed and the number of operations so far.
  */
+
 import type { ProtocolStep } from './faults/protocol-step.ts';
+import type { CallSite, SiteUse } from './faults/thread-stall.ts';
 import type { NodeId } from './node.ts';
 import type { Random } from './random.ts';
 
@@ -32,6 +34,8 @@ export interface ClusterView {
   readonly nodes: readonly NodeView[];
   /** In a run with step faults: the kinds of requests that have occurred under load so far. */
   readonly steps?: readonly ProtocolStep[] | undefined;
+  /** In a run with stalls: the call sites that native servers have reached so far. */
+  readonly callSites?: readonly (CallSite & SiteUse)[] | undefined;
 }
 
 export interface Context {

@@ -149,6 +149,8 @@ export interface Deployment {
   commandProblem?(target: LoadedTarget<ServerKind>): ExecProblem | undefined;
   /** Whether it runs this target only if the user names it, and not where faultline chooses a deployment. */
   isOptInFor?(target: LoadedTarget, workload: string): boolean;
+  /** Whether it runs nodes of this target as machine code, which `process.stall` needs. */
+  hasNativeServers?(target: LoadedTarget<ServerKind>): boolean;
   /** The default number of operations per second. */
   readonly defaultRate: number;
   /** The default number of client threads per node. */

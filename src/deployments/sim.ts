@@ -13,7 +13,7 @@ import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
 import type { NodeSetParts } from './sim/node-set.ts';
 import { loadRuntimes } from './sim/runtimes.ts';
-import { hasNativeCommand, runsOnlyNode, whyNotSimulated } from './sim/server-support.ts';
+import { hasNativeCommand, hasNativeServers, runsOnlyNode, whyNotSimulated } from './sim/server-support.ts';
 
 const CAPABILITIES: readonly Capability[] = [
   'net.partition',
@@ -52,6 +52,7 @@ const sim: Deployment = {
     'disk.loss',
     'process.upgrade',
     'disk.file-calls',
+    'process.stall',
     'node.exec',
     'membership',
     'maintenance',
@@ -65,6 +66,7 @@ const sim: Deployment = {
     return obstacle?.isInCommand || obstacle?.toInstall !== undefined ? obstacle : undefined;
   },
   isOptInFor: mayRunNatively,
+  hasNativeServers,
   deterministic: true,
   defaultRate: 200,
   defaultThreadsPerNode: 2,

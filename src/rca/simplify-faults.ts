@@ -1,5 +1,7 @@
 /** Candidates in which one fault hits fewer nodes, cuts fewer links, is weaker, or replaces another. */
+
 import type { FaultPair } from '../core/faults/nemesis.ts';
+import type { ThreadStall } from '../core/faults/thread-stall.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { numbersAt } from '../core/simplifier.ts';
@@ -9,7 +11,8 @@ export function* simplerFaults(best: Reproduction, pairs: readonly FaultPair[]):
   const { ops } = best.plan;
   for (const [index, op] of ops.entries()) {
     if (!isFault(op, pairs)) continue;
-    for (const value of simpler(op.value)) {
+    const isStall = plannedTraits(op, pairs).kind === 'stall';
+    for (const value of [...(isStall ? simplerStalls(op.value as ThreadStall) : []), ...simpler(op.value)]) {
       yield { ...best, plan: { ...best.plan, ops: ops.with(index, { ...op, value } satisfies PlanOp) } };
     }
   }
@@ -44,6 +47,15 @@ export function* milderFaults(best: Reproduction, pairs: readonly FaultPair[]): 
       }
     }
   }
+}
+
+/** A stall waits at several call sites, of which a failure seldom needs more than one. */
+function* simplerStalls(stall: ThreadStall): Generator<ThreadStall> {
+  const { crash, ...delay } = stall;
+  for (let size = stall.sites.length >> 1; size >= 1; size >>= 1)
+    for (let at = 0; at < stall.sites.length; at += size)
+      yield { ...stall, sites: stall.sites.toSpliced(at, size) };
+  if (crash !== undefined) yield delay;
 }
 
 /** A partition is its links; any other fault its nodes. */

@@ -33,6 +33,7 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
           target.readClock !== undefined,
       )
       .filter((each) => each !== 'process.upgrade' || (target.versions ?? []).length > 1)
+      .filter((each) => each !== 'process.stall' || deployment.hasNativeServers?.(target) === true)
       .filter((each) => missingDeclaration(each, target) === undefined)
       .filter((each) => each !== 'maintenance' || canRunTasks(target, deployment))
       .filter((each) => each !== 'disk.loss' || target.survivesLostDisks === true);
@@ -187,6 +188,12 @@ export async function checkCapabilities(
       'no-capability',
       `the nemesis "${nemesis.name}" does not apply to manifests, because Kubernetes stops a container ` +
         'gracefully only with its pod; use the nemesis "pod-delete", or "rollout"',
+    );
+  if (lacking.includes('process.stall') && deployment.deterministic === true)
+    throw new BadInputError(
+      'no-capability',
+      `the nemesis "${nemesis.name}" needs servers that the simulator runs as native programs, and ` +
+        `"${target.name}" has none; use the nemesis "pause"`,
     );
   if (lacking.every((need) => need.startsWith('pod.')))
     throw new BadInputError(

@@ -1,5 +1,6 @@
 /** How the simulator runs one kind of program, such as Node's. Each command line of a server selects one. */
 
+import type { CallSite, ThreadStall } from '../core/faults/thread-stall.ts';
 import type { FunctionWatch } from '../core/function-watch.ts';
 import type { ExecProblem } from '../core/install-advice.ts';
 import type { ContainerUser } from '../sim/kernel/containers/spec.ts';
@@ -104,12 +105,26 @@ export interface Refusal {
   readonly metNs: number | undefined;
 }
 
+/** Observes the system calls of native servers, and decides at which of them a thread is stalled. */
+export interface CallWatch {
+  isWatched(process: Process): boolean;
+  onCall(site: CallSite): void;
+  /** If a stall is due, the result begins it, and takes the function that lets the thread continue. */
+  dueStall(
+    process: Process,
+    site: CallSite,
+    when: ThreadStall['when'],
+  ): ((release: () => void) => void) | undefined;
+}
+
 /** A runtime within one world. */
 export interface Launcher {
   /** The real files whose machine code has run. */
   readonly nativeFiles?: Iterable<string>;
   /** Call before the first command. `projects` are the real directories of the user's own files. */
   watchFunctions?(watch: FunctionWatch, projects: readonly string[]): void;
+  /** Call before the first command. */
+  watchCalls?(watch: CallWatch): void;
   /** The latest last. Undefined unless a native program has run on the machine. */
   refusalsOf?(machine: Machine): readonly Refusal[] | undefined;
   /** Starts the command in the next event of `process`. It is killed when that ends. */

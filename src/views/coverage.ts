@@ -1,6 +1,8 @@
 /** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
+
 import type { FileCoverage } from '../core/code-coverage.ts';
 import type { DamagedFile } from '../core/faults/corruption/damaged-files.ts';
+import type { SiteUse } from '../core/faults/thread-stall.ts';
 import type { FileCallCounts } from '../core/file-calls.ts';
 import type { ProgramCoverage } from '../core/function-watch.ts';
 import type { NodeFacts } from '../core/node-facts.ts';
@@ -53,6 +55,8 @@ export interface SeedCoverage extends FaultCoverage {
   readonly nodeFacts?: readonly NodeFacts[];
   /** In the simulator: set if servers changed their files under load. */
   readonly fileCalls?: FileCallCounts;
+  /** Set if the seed has stalls of threads. */
+  readonly callSites?: readonly SiteUse[];
   /** Set for Node programs in the simulator. */
   readonly code?: readonly FileCoverage[];
   /** Set for the native programs that a soak watches. */

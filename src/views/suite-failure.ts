@@ -33,6 +33,7 @@ const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
     'pod-delete': 'a deleted pod',
     'pod-evict': 'an evicted pod',
     power: 'a power failure',
+    stall: 'a stalled thread',
     proxy: 'a proxy outage',
     reset: 'a connection reset',
     restart: 'a graceful restart',

@@ -30,6 +30,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'process.kill': true,
   'process.pause': true,
   'process.stop': true,
+  'process.stall': true,
   'node.exec': true,
   'process.upgrade': true,
   'process.installation': true,

@@ -12,6 +12,7 @@ const CAPABILITIES = {
   disconnect: 'client.disconnect',
   kill: 'process.kill',
   pause: 'process.pause',
+  stall: 'process.stall',
   restart: 'process.stop',
   upgrade: 'process.upgrade',
   'pod-delete': 'pod.delete',

@@ -85,6 +85,9 @@ export function restrictedView(view: ClusterView, eligible: readonly NodeId[]): 
     get steps() {
       return view.steps;
     },
+    get callSites() {
+      return view.callSites;
+    },
   };
 }
 

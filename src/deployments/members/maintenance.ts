@@ -72,10 +72,12 @@ export class Maintenance implements MaintenanceFaults {
       return { node, tookMs: 0, problem: `${node} is not a member` };
     const startMs = clock.monotonicMs();
     const field = [`maintenance.${task}`, cluster.declaration.maintenance![task]] as const;
+    const onEnd = this.#host.onWork?.(task);
     const problem = await runSteps(this.#host, field, node, { timeoutMs, closed: this.#closed, absent }).then(
       (failure) => failure?.message,
       messageOf,
     );
+    onEnd?.();
     return { node, tookMs: clock.monotonicMs() - startMs, problem };
   }
 }

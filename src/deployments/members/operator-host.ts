@@ -26,6 +26,8 @@ export interface OperatorHost {
   /** Runs the operator's code for a nemesis. */
   eventually<T>(task: () => Promise<T>): Eventual<T>;
   onLog(text: string): void;
+  /** A task or a membership change begins. The result, if any, is called at its end. */
+  onWork?(work: string): (() => void) | undefined;
 }
 
 export interface TimedRun extends Omit<RunOptions, 'stop'> {

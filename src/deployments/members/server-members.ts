@@ -1,8 +1,10 @@
 /** Membership changes of a declared cluster, on any deployment. */
+
 import type { Client } from '../../core/client.ts';
 import type { Effect, MemberFaults, NodeHealth } from '../../core/cluster.ts';
 import { messageOf } from '../../core/errors.ts';
 import type { Eventual } from '../../core/eventual.ts';
+import { MEMBERSHIP_WORK } from '../../core/faults/thread-stall.ts';
 import { majorityOf } from '../../core/faults/victims.ts';
 import type { NodeId } from '../../core/node.ts';
 import { MemberChange } from './member-change.ts';
@@ -133,8 +135,12 @@ export class ServerMembers implements MemberFaults {
   }
 
   #request(f: Wish, nodes: readonly NodeId[], waitMs: number): Promise<Effect> {
+    const onEnd = this.#host.onWork?.(MEMBERSHIP_WORK);
     return new Promise((resolve) =>
-      this.#operator.invoke({ f, value: { nodes, waitMs } }, ({ value }) => resolve(value as Effect)),
+      this.#operator.invoke({ f, value: { nodes, waitMs } }, ({ value }) => {
+        onEnd?.();
+        resolve(value as Effect);
+      }),
     );
   }
 

@@ -95,6 +95,7 @@ export class SimCluster implements Cluster {
     this.view = Object.defineProperties({} as ClusterView, {
       nodes: { get: nodeViews, enumerable: true },
       steps: { get: () => system.stepWatcher?.steps },
+      callSites: { get: () => system.stalls?.sites },
     });
     const deploys = new SimDeployFaults(this.world, system, this.view);
     const own = simFaults(this.world, booter);
@@ -157,7 +158,13 @@ export class SimCluster implements Cluster {
   }
 
   evidence(): ClusterEvidence {
-    return gatheredEvidence(this);
+    const callSites = this.#system.stalls?.sites.map(({ id, calls, onlyDuring, tries }) => ({
+      id,
+      calls,
+      onlyDuring,
+      tries,
+    }));
+    return { ...gatheredEvidence(this), ...(callSites && { callSites }) };
   }
 
   codeCoverage(): readonly FileCoverage[] {
@@ -236,6 +243,7 @@ export class SimCluster implements Cluster {
     this.faults.connections?.stopDrops();
     this.faults.proxy?.heal();
     this.faults.steps?.heal();
+    this.faults.stalls?.heal();
     this.faults.dns?.heal(this.nodes);
     this.faults.process.resume?.(this.nodes);
     this.faults.clock.reset();

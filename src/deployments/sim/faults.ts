@@ -155,6 +155,7 @@ export interface SimFaults
       | 'proxy'
       | 'dns'
       | 'steps'
+      | 'stalls'
     >
   > {
   readonly process: SimProcessFaults;

@@ -4,6 +4,7 @@ import type { FunctionWatch } from '../../core/function-watch.ts';
 import { NATIVE_RUNTIME } from '../../runtimes/native/index.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import type {
+  CallWatch,
   CommandContext,
   CommandOptions,
   Launcher,
@@ -79,6 +80,10 @@ export class Launchers implements Launcher {
 
   watchFunctions(watch: FunctionWatch, projects: readonly string[]): void {
     this.#launchers.get(NATIVE)?.watchFunctions?.(watch, projects);
+  }
+
+  watchCalls(watch: CallWatch): void {
+    this.#launchers.get(NATIVE)?.watchCalls?.(watch);
   }
 
   refusalsOf(machine: Machine): readonly Refusal[] | undefined {

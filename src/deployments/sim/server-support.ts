@@ -90,6 +90,18 @@ export function hasNativeCommand(target: Server): boolean {
   );
 }
 
+const HAS_NATIVE_SERVERS = new WeakMap<Server, boolean>();
+
+/** The result is cached, because each look at a target's capabilities needs it. */
+export function hasNativeServers(target: Server): boolean {
+  if (!HAS_NATIVE_SERVERS.has(target))
+    HAS_NATIVE_SERVERS.set(
+      target,
+      target.kind === 'compose' || (target.kind === 'server' && hasNativeCommand(target)),
+    );
+  return HAS_NATIVE_SERVERS.get(target)!;
+}
+
 /** True only if it is certain before the run. */
 export function runsOnlyNode(target: Server, spec: ClusterSpec): boolean {
   const { workload, nodes, settings, observers } = spec;

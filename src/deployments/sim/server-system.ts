@@ -44,6 +44,7 @@ import { simClientLauncher } from './client-launcher.ts';
 import { controlFetch } from './control-fetch.ts';
 import { simConnectionFaults, simDnsFaults, simProxyFaults } from './faults/connection-faults.ts';
 import { diskReachResult } from './faults/disk-reach.ts';
+import { SimStallFaults } from './faults/stall-faults.ts';
 import { SimStepFaults } from './faults/step-faults.ts';
 import { GapGuard } from './guards/gap-guard.ts';
 import { type GapContext, gapHint, hiddenTmpHint } from './guards/gap-hint.ts';
@@ -70,7 +71,8 @@ interface ExitDetails {
 
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
-  readonly faults: Pick<Faults, 'connections' | 'proxy' | 'dns' | 'steps'>;
+  readonly faults: Pick<Faults, 'connections' | 'proxy' | 'dns' | 'steps' | 'stalls'>;
+  readonly stalls: SimStallFaults | undefined;
   readonly stepWatcher: SimStepFaults['watcher'] | undefined;
   readonly clientNodes: readonly NodeId[];
   readonly recovery: Recovery = {
@@ -169,8 +171,13 @@ export class ServerSystem implements SimSystem {
     const restart = (node: NodeId) => void (this.supervisor!.hasExited(node) || this.boot(node));
     const steps = spec.needs?.includes('net.steps') ? new SimStepFaults(world, network, restart) : undefined;
     this.stepWatcher = steps?.watcher;
+    const isStarting = (node: NodeId): boolean => this.supervisor?.viewOf(node).isStarting === true;
+    const stalls = spec.needs?.includes('process.stall') ? new SimStallFaults(world, isStarting) : undefined;
+    if (stalls !== undefined) launcher.watchCalls(stalls);
+    this.stalls = stalls;
     this.faults = {
       ...(steps && { steps }),
+      ...(stalls && { stalls }),
       connections: simConnectionFaults(world, network, world.machine(CLIENT)),
       proxy: simProxyFaults(world, network, world.machine(CLIENT)),
       dns: simDnsFaults(world, network),
@@ -178,7 +185,11 @@ export class ServerSystem implements SimSystem {
     // A crash point ends a node without a call of the nemesis.
     world.observers.push({
       afterTurn: () => {},
-      onHappening: ({ id }, { kind }) => kind === 'killed' && this.supervisor?.onKill(id),
+      onHappening: ({ id }, { kind }) => {
+        if (kind !== 'killed') return;
+        this.supervisor?.onKill(id);
+        stalls?.onKilled(id);
+      },
     });
     const invariants = invariantsOf(spec);
     if (invariants === undefined) return;
@@ -443,6 +454,7 @@ export class ServerSystem implements SimSystem {
       eventually: (task) => (done) =>
         this.#control.later(0, () => void task().then((value) => turns.outside(() => done(value)))),
       onLog: (text) => this.#log(CLIENT, text),
+      onWork: (work) => this.stalls?.onWork(work),
     });
     Object.assign(faults, operator?.faults);
     return operator;

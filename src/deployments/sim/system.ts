@@ -16,6 +16,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
+import type { SimStallFaults } from './faults/stall-faults.ts';
 import type { SimStepFaults } from './faults/step-faults.ts';
 import type { GapGuard } from './guards/gap-guard.ts';
 import type { SimLateExits } from './late-exits.ts';
@@ -27,10 +28,12 @@ export interface SimSystem {
   /** The faults that the target itself provides. */
   readonly faults?: Pick<
     Faults,
-    'members' | 'failpoints' | 'net' | 'connections' | 'proxy' | 'dns' | 'steps'
+    'members' | 'failpoints' | 'net' | 'connections' | 'proxy' | 'dns' | 'steps' | 'stalls'
   >;
   /** Set if the run has step faults. */
   readonly stepWatcher?: SimStepFaults['watcher'] | undefined;
+  /** Set if the run has stalls of threads. */
+  readonly stalls?: SimStallFaults | undefined;
   readonly checkers?: readonly Checker[];
   readonly clientNodes?: readonly NodeId[];
   readonly invariants?: CheckResult | undefined;

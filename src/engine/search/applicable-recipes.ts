@@ -37,13 +37,14 @@ function hasAny(requires: NonNullable<Recipe['requires']>, facts: SystemFacts): 
 
 /** Undefined if the recipe applies. */
 export function whyInapplicable(
-  { requires, decides, envWeight }: Recipe,
+  { requires, decides, envWeight, stallsThreads }: Recipe,
   open: OpenOptions,
   facts: SystemFacts | undefined,
 ): string | undefined {
   if (facts === undefined && envWeight === undefined) return 'it is only for servers';
   if (facts !== undefined && requires !== undefined && !hasAny(requires, facts))
     return `it needs ${PRECONDITIONS[requires]}, and the soak has seen none`;
+  if (stallsThreads && facts?.callSites === undefined) return 'it needs native servers in the simulator';
   const given = new Set(decides.filter((each) => !open[each]).map((each) => DECISIONS[each]));
   return given.size === 0 ? undefined : `your options or the target decide ${[...given].join(' and ')}`;
 }

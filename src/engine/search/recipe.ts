@@ -1,6 +1,8 @@
 /** What a recipe is. `recipes.ts` has the table. */
+
 import type { Capability } from '../../core/cluster.ts';
 import type { DeclaredOperations, Nemesis } from '../../core/faults/nemesis.ts';
+import type { SiteUse } from '../../core/faults/thread-stall.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
@@ -21,6 +23,8 @@ export interface OperatorFacts extends Partial<DeclaredOperations> {
 export interface SystemFacts extends Topology, OperatorFacts {
   /** The file calls that those seeds have reached only now and then. */
   readonly rareCalls: readonly RareCall[];
+  /** Set if the simulator can stall the threads of the servers: the call sites that those seeds have seen. */
+  readonly callSites?: readonly SiteUse[];
   /** The system did not serve a burst right after its start, so it may have to elect a leader first. */
   readonly servesLate: boolean;
   /** Set if the system served its first write only this long after it was ready. */
@@ -99,6 +103,8 @@ export interface Recipe {
     | 'leader'
     | 'removable'
     | 'tasks';
+  /** A further precondition: the simulator runs the servers as native programs. */
+  readonly stallsThreads?: true;
   /** A real deployment runs the recipe only if it has all of these. None has triggers or branches. */
   readonly needs?: readonly (Capability | 'simulator')[];
   /** The recipe runs only if the user has left these decisions open. */

@@ -5,6 +5,7 @@
  * long they last. Dense faults hide each other: no request reaches its last step, and an indeterminate write
  * explains any read. Most recipes therefore have only related kinds of faults.
  */
+
 import { BURST } from '../../core/burst.ts';
 import { HOLD_S_MAX } from '../../run/held-fault.ts';
 import { OPERATOR_RECIPES } from './operator-recipes.ts';
@@ -30,6 +31,7 @@ import {
   stepFaults,
 } from './recipe-options.ts';
 import { REPEATED_FAULTS_RECIPE } from './repeated-faults.ts';
+import { STALL_RECIPES } from './stall-recipes.ts';
 
 /** The interval is about the time in which systems fail over. It is scaled if they need longer. */
 const FAILOVER_LOADS: readonly Load[] = [
@@ -347,6 +349,7 @@ export const RECIPES: readonly Recipe[] = [
     options: adaptiveFaults('partition', 'pause'),
   },
   ...OPERATOR_RECIPES,
+  ...STALL_RECIPES,
   {
     name: 'broken-connections',
     summary: 'Many resets',

@@ -27,6 +27,7 @@ import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { NS_PER_MS } from '../../core/time.ts';
 import { inapplicableText } from '../../core/warnings/search-rows.ts';
+import { hasNativeServers } from '../../deployments/sim/server-support.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { clusterOf, membersOf } from '../../target/cluster-declaration.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
@@ -47,6 +48,7 @@ import { ALL } from '../seeds/swarm.ts';
 import { applicableRecipes, whyInapplicable } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
 import { FailoverTime } from './failover-time.ts';
+import { KnownSites } from './known-sites.ts';
 import { Ledger } from './ledger.ts';
 import { openOptions } from './open-options.ts';
 import { operatorFacts } from './operator-recipes.ts';
@@ -98,6 +100,8 @@ export class Search {
   readonly #planner: RoundPlanner | undefined;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
+  /** Undefined unless threads can be stalled. */
+  readonly #sites: KnownSites | undefined;
   readonly #warmUp = new WarmUp();
   readonly #failover = new FailoverTime();
   /** By workload, for those with a valid burst. Null once a burst has done what it is for. */
@@ -126,6 +130,7 @@ export class Search {
     this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
     this.#real = real;
     this.#selected = selected;
+    if (real === undefined && isServer(target) && hasNativeServers(target)) this.#sites = new KnownSites();
     if (roundsPerSeed !== 1 && allowsRounds(input, target))
       this.#planner = new RoundPlanner({ roundsPerSeed, isReal: real !== undefined, budget: real?.budget });
     const expectedS = (recipe: Recipe): number =>
@@ -307,6 +312,7 @@ export class Search {
 
   #observe({ coverage, counts, durationMs }: SeedResult, declared: DeclaredNodes, isBurst: boolean): void {
     this.#rareCalls.add(coverage?.fileCalls ?? {}, counts.ok, durationMs);
+    this.#sites?.add(coverage?.callSites ?? []);
     if (coverage?.nodeFacts === undefined) return;
     this.#nodeFacts = mergedFacts(this.#nodeFacts, coverage.nodeFacts);
     const isSilent =
@@ -326,6 +332,7 @@ export class Search {
       ...topology,
       ...operator,
       rareCalls: this.#rareCalls.list(),
+      ...(this.#sites && { callSites: this.#sites.list }),
       servesLate: this.#servesLate,
       ...warmUp,
       ...(hasLeader && { hasLeader }),

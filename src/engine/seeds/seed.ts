@@ -387,6 +387,7 @@ export function seedResultOf(
       ...(writes && { writes }),
       ...(outcome.nodeFacts && { nodeFacts: outcome.nodeFacts }),
       ...(Object.keys(fileCalls).length > 0 && { fileCalls }),
+      ...(outcome.callSites && { callSites: outcome.callSites }),
       ...(outcome.code && { code: outcome.code }),
     },
     verified: replayed?.same === true,

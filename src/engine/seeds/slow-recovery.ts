@@ -25,7 +25,13 @@ import { areOpen } from '../search/open-options.ts';
 import { LONG_LOAD, VERY_LONG_LOAD } from '../search/recipes.ts';
 
 /** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
-const SILENT: readonly Capability[] = ['net.drop', 'net.proxy', 'disk.power-failure', 'disk.crash-point'];
+const SILENT: readonly Capability[] = [
+  'net.drop',
+  'net.proxy',
+  'disk.power-failure',
+  'disk.crash-point',
+  'process.stall',
+];
 const SILENT_RECOVERY_S = 130;
 /** A fault lasts up to twice the interval, and exponential backoff can wait as long again after the heal. */
 const BACKOFF_RECOVERIES = [

@@ -2,6 +2,7 @@
 
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { firstHitOf } from '../../core/faults/protocol-step.ts';
+import { stallHitsOf } from '../../core/faults/thread-stall.ts';
 import type { History } from '../../core/history/history.ts';
 import { isHigher } from '../explain.ts';
 import { nodesOf } from '../planned-faults.ts';
@@ -60,7 +61,8 @@ export function faultFacts(
     return { facts: [{ kind: 'no-fault', atMs: 0, isWholeRun: faults.length === 0 }], candidates: [] };
   // Many faults count their effects only when they are healed.
   const hasActed = (record: FaultRecord): boolean =>
-    (record.effectCount > 0 || record.untilMs === null) && (firstHitOf(record)?.atMs ?? 0) <= scope.untilMs;
+    (record.effectCount > 0 || record.untilMs === null) &&
+    ((firstHitOf(record) ?? stallHitsOf(record)[0])?.atMs ?? 0) <= scope.untilMs;
   const records = injected.filter((each) => isMinimal || hasActed(each));
   if (records.length === 0) return { facts: [], candidates: [] };
   const all = records.map((record) => factOf(record, input, scope));
@@ -175,7 +177,7 @@ function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): Faul
     value,
     isConfirmed: isConfirmed(record, input),
   } as const;
-  const hit = firstHitOf(record);
+  const hit = firstHitOf(record) ?? stallHitsOf(record)[0];
   if (hit !== undefined) return { ...fact, atMs: hit.atMs };
   if (record.evidence.crashed === undefined || untilMs === null)
     return { ...fact, lastedMs: untilMs !== null && untilMs < scope.untilMs ? untilMs - atMs : undefined };

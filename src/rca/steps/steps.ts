@@ -1,4 +1,5 @@
 /** Turns the actions of a run into the steps that `explain` shows. */
+
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import { isClientErrorLine } from '../../core/harness-lines.ts';
 import { type History, NONE } from '../../core/history/history.ts';
@@ -23,6 +24,7 @@ import { type Message, messagesOf } from './messages.ts';
 import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
 import { limited } from './payload.ts';
 import { withRepeatsFolded } from './repeats.ts';
+import { stallSteps } from './stall-steps.ts';
 import { hitSteps, withArmingsAsRoutine, withHitCallsMarked } from './step-fault-steps.ts';
 import { notableHits, tracedHits } from './step-hits.ts';
 import { withOthersFolded, withWitnessMarked } from './witness-steps.ts';
@@ -101,7 +103,11 @@ export function stepsOf(input: StepsInput): RunSteps {
   const hits = tracedHits(history, input.faults, messages);
   const notable = notableHits(hits, history, [...witness], (input.untilNs ?? Infinity) / 1e6);
   const attributed = withoutInheritedReads([...others, ...sent], messages, nodes);
-  const drafts = inOrder([...attributed, ...hitSteps(hits, notable, actions)]).map((step): Draft => {
+  const drafts = inOrder([
+    ...attributed,
+    ...hitSteps(hits, notable, actions),
+    ...stallSteps(faults, actions),
+  ]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
       lane === 'client' && operation !== undefined ? processLane(history.processAt(operation)) : lane;

@@ -16,7 +16,7 @@ export const isCrash = ofKind('kill', 'power');
 export const isCrashPoint = ofKind('crash-point');
 export const hitsDisks = ofKind(...DISK_FAULT_KINDS);
 /** Returns true if the nemesis can cause a power failure, as the reboot after an I/O error does. */
-export const mayCutPower = ofKind('power', 'crash-point', 'disk-error');
+export const mayCutPower = ofKind('power', 'crash-point', 'disk-error', 'stall');
 /** A brief one holds a few messages back, and releases them after later ones. */
 export const isDelay = ofKind('packet');
 /** It may count the nodes that it has put into a state, however briefly, and leaves nothing behind. */

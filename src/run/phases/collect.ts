@@ -26,7 +26,10 @@ export interface CollectOptions {
 
 /** What the engine needs to know of a run, although the verdict does not depend on it. */
 export interface Measurements
-  extends Pick<ClusterEvidence, 'code' | 'nodeFacts' | 'fileCalls' | 'nativeFiles' | 'hostLookups'> {
+  extends Pick<
+    ClusterEvidence,
+    'code' | 'nodeFacts' | 'fileCalls' | 'callSites' | 'nativeFiles' | 'hostLookups'
+  > {
   readonly counts: Counts;
   readonly durationMs: number;
   readonly trace?: Cluster['trace'];

@@ -1,11 +1,19 @@
 /** Runs unmodified Linux programs on the simulated kernel. See docs/reference/native-simulation.md. */
+
 import { getSystemErrorName } from 'node:util';
 import type { FunctionWatch } from '../../core/function-watch.ts';
 import { attempt, Errno } from '../../sim/kernel/errno.ts';
 import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import { SYSTEM_DIRECTORIES } from '../host-programs.ts';
-import type { CommandOptions, Environment, Launcher, Refusal, RunningCommand } from '../program-runtime.ts';
+import type {
+  CallWatch,
+  CommandOptions,
+  Environment,
+  Launcher,
+  Refusal,
+  RunningCommand,
+} from '../program-runtime.ts';
 import { CALLS } from './calls/index.ts';
 import { refuseExec, startInContainer } from './container-start.ts';
 import { InputPipe } from './descriptions/input-pipe.ts';
@@ -15,6 +23,7 @@ import { GuestMachine } from './guest/machine.ts';
 import { unsupported } from './guest/outcome.ts';
 import { GuestProcess } from './guest/process.ts';
 import { SharedState } from './guest/shared-state.ts';
+import { Stalls } from './guest/stalls.ts';
 import { programFile } from './program-file.ts';
 import { spawnTracee } from './tracer/bootstrap.ts';
 
@@ -39,6 +48,10 @@ export class NativeRuntime implements Launcher {
 
   watchFunctions(watch: FunctionWatch, projects: readonly string[]): void {
     this.#shared.breakpoints = new Breakpoints(watch, projects);
+  }
+
+  watchCalls(watch: CallWatch): void {
+    this.#shared.stalls = new Stalls(watch);
   }
 
   refusalsOf(machine: Machine): readonly Refusal[] | undefined {

@@ -99,6 +99,6 @@ function limitOf(moves: readonly { readonly byMs: number; readonly passes: boole
 
 export function faultAt(fault: PlanOp, kind: FaultKind | undefined): string {
   // A crash point takes effect later, at a file call, and a step fault at a request or reply.
-  const isArmed = kind === 'crash-point' || kind === 'step';
+  const isArmed = kind === 'crash-point' || kind === 'step' || kind === 'stall';
   return `${faultName(fault)} ${isArmed ? 'armed ' : ''}at ${moment(fault.timeNs)}`;
 }

@@ -1,12 +1,15 @@
 /** Relates the faults of a run to the crashes and the failed calls that they brought about. */
+
 import { type FaultKind, faultTraits, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/faults.ts';
 import { hitsOf, isStepFault, type StepHit } from '../../../core/faults/protocol-step.ts';
+import { stallHitsOf } from '../../../core/faults/thread-stall.ts';
 import { lastedMsOf } from '../../steps/step-hits.ts';
 import { fieldsOf } from '../facts.ts';
 import { injectedValue } from '../injected-value.ts';
 import { faultNoun } from '../wording/faults.ts';
 import { clipped, duration, moment } from '../wording/phrases.ts';
+import { stallSiteText } from '../wording/stalls.ts';
 import type { FaultLabel } from './diagnosis.ts';
 import type { Crash, Recording } from './recording.ts';
 
@@ -25,7 +28,9 @@ export function faultsOfCrash(run: Recording, { node, at, how }: Crash): number[
   const ms = run.msAt(at);
   const index = run.faults.findLastIndex(
     (fault) =>
-      (isFaultOfKind(fault, ...CRASHES) || faultTraits(fault).variant === 'kill') &&
+      (isFaultOfKind(fault, ...CRASHES) ||
+        faultTraits(fault).variant === 'kill' ||
+        stallHitsOf(fault).some((hit) => hit.node === node && hit.crash !== undefined)) &&
       fault.nodes.includes(node) &&
       isActive(fault, ms, ms),
   );
@@ -77,6 +82,9 @@ export function datedLabel(run: Recording, index: number): FaultLabel {
       name: `the ${stepNoun(run, fault, hit)} ${link} ${step} at ${moment(hit.atMs)}${repeats}`,
     };
   }
+  const [stall] = stallHitsOf(fault);
+  if (stall !== undefined)
+    return { index, name: `the stall of ${stall.node} ${stallSiteText(stall, 0)} at ${moment(stall.atMs)}` };
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const crash = run.crashes.find((each) => faultsOfCrash(run, each).includes(index));
   return { index, name: `${placedName(run, fault)} at ${moment(crash ? run.msAt(crash.at) : fault.atMs)}` };

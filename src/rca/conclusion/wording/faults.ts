@@ -1,10 +1,12 @@
 /** Each kind of fault in plain words, with its victims and its size. */
+
 import { type FaultKind, faultTraits } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/fault-record.ts';
 import { preventedCallText } from '../../steps/file-steps.ts';
 import { type FaultFact, type Fields, fieldsOf, namesIn } from '../facts.ts';
 import { linksText, partitionText } from './links.ts';
 import { counted, duration, listed, nodesText, percent } from './phrases.ts';
+import { stallText } from './stalls.ts';
 import { stepFaultText } from './step-faults.ts';
 
 /** What the sentence about a fault is made of. */
@@ -230,6 +232,7 @@ const KINDS: ReadonlyMap<string | undefined, KindWords> = new Map(
       noun: 'rollout',
       wording: ({ their, when }) => `a rollout began to replace ${their('pod')} ${when}`,
     },
+    stall: { noun: 'thread stall', wording: ({ fact, when }) => stallText(fact, when) },
     step: { noun: 'step fault', wording: ({ fact, when }) => stepFaultText(fact, when) },
     upgrade: { noun: 'version change', wording: upgrade },
     watch: { noun: 'watch fault', wording: failpoint },

@@ -13,7 +13,12 @@ export interface AddressRange {
   readonly length: number;
 }
 
-export function* unwoundFunctions(elf: ElfFile): Generator<AddressRange> {
+export interface UnwoundFunction extends AddressRange {
+  /** The offset of its FDE in the section. */
+  readonly record: number;
+}
+
+export function* unwoundFunctions(elf: ElfFile): Generator<UnwoundFunction> {
   const section = elf.section('.eh_frame');
   if (section === undefined) return;
   const table = elf.content(section);
@@ -24,7 +29,7 @@ export function* unwoundFunctions(elf: ElfFile): Generator<AddressRange> {
     if (parent === 0 && addressEncoding(table, at) === RELATIVE) relativeParents.add(at);
     if (parent === 0 || !relativeParents.has(at + RECORD.parent - parent)) continue;
     const address = section.address + at + RECORD.start + table.readInt32LE(at + RECORD.start);
-    yield { address, length: table.readUInt32LE(at + RECORD.length) };
+    yield { address, length: table.readUInt32LE(at + RECORD.length), record: at };
   }
 }
 

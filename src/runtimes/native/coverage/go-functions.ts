@@ -1,6 +1,6 @@
 /** The functions of a Go program's own module, from the table that stripping keeps. It needs Go 1.18. */
 import type { NativeFunction } from '../../../core/function-watch.ts';
-import { type ElfFile, type Section, textAt } from '../abi/elf.ts';
+import { type ElfFile, type FunctionSymbol, type Section, textAt } from '../abi/elf.ts';
 import { readLong } from '../abi/words.ts';
 
 /** Of Go 1.18, and of Go 1.20 and later. */
@@ -8,6 +8,11 @@ const MAGICS: readonly number[] = [0xffff_fff0, 0xffff_fff1];
 /** Offsets in `runtime.pcHeader` and in `runtime._func`. */
 const HEADER = { count: 8, text: 24, names: 32, units: 40, files: 48, values: 56, functions: 64 } as const;
 const FUNCTION = { name: 4, file: 20, line: 24, unit: 32 } as const;
+/** By the magics of Go 1.2 and 1.16: where the header has these offsets. Go 1.2 counts from the table's start. */
+const OLD_HEADERS: ReadonlyMap<number, { readonly names?: number; readonly functions?: number }> = new Map([
+  [0xffff_fffb, {}],
+  [0xffff_fffa, { names: 24, functions: 56 }],
+]);
 const ALIGNMENT_BYTES = 64;
 /** The compiler writes these for `defer` and `go` statements. */
 const STATEMENT_WRAPPER = /\.(defer|go)wrap\d+$/;
@@ -20,7 +25,7 @@ export interface FunctionEntry extends NativeFunction {
 
 /** Undefined unless the file has such a table. */
 export function goFunctions(elf: ElfFile, text: Section): FunctionEntry[] | undefined {
-  const table = elf.content(elf.section('.gopclntab') ?? elf.section('.data.rel.ro.gopclntab'));
+  const table = lineTable(elf);
   if (table.length === 0 || !MAGICS.includes(table.readUInt32LE())) return undefined;
   const part = (name: keyof typeof HEADER): Buffer => table.subarray(readLong(table, HEADER[name]));
   const [names, units, files, values] = [part('names'), part('units'), part('files'), part('values')];
@@ -40,6 +45,31 @@ export function goFunctions(elf: ElfFile, text: Section): FunctionEntry[] | unde
       found.push({ address, name, file, line: firstValue(values, field('line')) });
   }
   return found;
+}
+
+function lineTable(elf: ElfFile): Buffer {
+  return elf.content(elf.section('.gopclntab') ?? elf.section('.data.rel.ro.gopclntab'));
+}
+
+/** All functions of a Go program by address, with those of its libraries. Go 1.2 suffices for these. */
+export function goSymbols(elf: ElfFile): FunctionSymbol[] {
+  const [table, text] = [lineTable(elf), elf.section('.text')];
+  if (table.length === 0 || text === undefined) return [];
+  const old = OLD_HEADERS.get(table.readUInt32LE());
+  if (old === undefined && !MAGICS.includes(table.readUInt32LE())) return [];
+  const part = (at?: number): Buffer => table.subarray(at === undefined ? 0 : readLong(table, at));
+  const [names, records] = [part((old ?? HEADER).names), part((old ?? HEADER).functions)];
+  const index = old !== undefined && old.functions === undefined ? table.subarray(HEADER.count + 8) : records;
+  const [count, wordBytes] = [readLong(table, HEADER.count), old === undefined ? 4 : 8];
+  const word = (i: number): number =>
+    old === undefined ? index.readUInt32LE(4 * i) : readLong(index, 8 * i);
+  const start = old ? 0 : readLong(table, HEADER.text) || codeStart(elf, text, word(2 * count));
+  if (start === undefined) return [];
+  return Array.from({ length: count }, (_, i) => ({
+    name: textAt(names, records.readUInt32LE(word(2 * i + 1) + wordBytes)),
+    address: start + word(2 * i),
+    length: word(2 * i + 2) - word(2 * i),
+  }));
 }
 
 /** Newer versions of Go leave it out of the table. It is the start of `.text` unless that has C code too. */

@@ -46,8 +46,12 @@ export class Dispatcher {
   }
 
   run(thread: Thread): void {
-    for (let probes = 0; this.#reachCall(thread); probes++) {
-      const outcome = this.#handle(thread);
+    const { stalls } = this.#machine.shared;
+    for (let probes = 0; thread.isAtCall || this.#reachCall(thread); probes++) {
+      thread.isAtCall = !thread.isAtCall && stalls?.onCall(thread) === true;
+      if (thread.isAtCall) return;
+      const handled = this.#handle(thread);
+      const outcome: Outcome = handled === PASS ? (stalls?.resultOfPassedCall(thread) ?? PASS) : handled;
       const isWaiting = outcome instanceof Blocked;
       if (thread.hasEnded || isWaiting || outcome === PASS)
         this.#machine.shared.calls?.onCall(thread, undefined, isWaiting ? outcome.wait.deadline?.ns : 0);
@@ -196,6 +200,7 @@ export class Dispatcher {
     if (result instanceof Errno) this.#machine.refusals.onError(thread, result);
     this.#log?.onResult(thread, result);
     thread.tracee.registers.setResult(value);
+    shared.stalls?.onResult(thread);
   }
 }
 

@@ -138,6 +138,11 @@ export class GuestProcess implements TaskProgram {
     return path.posix.basename(this.image.file);
   }
 
+  /** False for a command that the harness runs beside a server, such as an operator's tool. */
+  get isOfServer(): boolean {
+    return this.#options.container?.isMain ?? this.#options.isServer === true;
+  }
+
   get #isMain(): boolean {
     return this.machine.pidNamespace?.main === this;
   }

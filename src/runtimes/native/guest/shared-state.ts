@@ -1,4 +1,5 @@
 /** What the native programs of a world share beyond one incarnation of a node. */
+
 import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { Machine } from '../../../sim/process.ts';
 import type { Segment } from './address-space.ts';
@@ -9,6 +10,7 @@ import { FileMirrors } from './mirrors.ts';
 import { Preemption } from './preemption.ts';
 import type { Refusals } from './refusals.ts';
 import type { SemaphoreSet } from './semaphores.ts';
+import type { Stalls } from './stalls.ts';
 import type { Thread } from './thread.ts';
 
 /** The System V objects of a machine. They outlive its processes, but not a power failure or a container. */
@@ -39,6 +41,8 @@ export class SharedState {
   runningThread: Thread | undefined;
   /** Set if functions are watched. */
   breakpoints: Breakpoints | undefined;
+  /** Set if threads may be stalled. */
+  stalls: Stalls | undefined;
   readonly #kernel: Kernel;
   readonly #ipc = new Map<Machine, { readonly objects: IpcObjects; readonly powerFailures: number }>();
 

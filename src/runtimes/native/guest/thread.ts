@@ -33,6 +33,8 @@ export class Thread {
   wait: Wait | null = null;
   /** The real kernel is about to run a call for it. */
   isPassing = false;
+  /** It was stalled before a call, which it makes in its next turn. */
+  isAtCall = false;
   hasEnded = false;
   /** To be restored at its next stop. */
   savedRegisters: Registers | null = null;
@@ -45,6 +47,7 @@ export class Thread {
   /** What the kernel counts it by, unless it is the first of its process. */
   readonly #kernelId: number | undefined;
   #isAsleep = false;
+  #isStalled = false;
   #unwatch: readonly (() => void)[] = [];
   #timer: SimEvent | null = null;
   #idleCalls = 0;
@@ -58,7 +61,7 @@ export class Thread {
   }
 
   get isRunnable(): boolean {
-    return !this.hasEnded && !this.#isAsleep;
+    return !this.hasEnded && !this.#isAsleep && !this.#isStalled;
   }
 
   get signalMask(): bigint {
@@ -109,6 +112,15 @@ export class Thread {
     this.#isAsleep = true;
     this.#unwatch = [];
     this.#timer = clock.wakeAt(clock.after(pauseNs), this.wake);
+  }
+
+  /** Call in the thread's own turn. No signal wakes it: only the returned function lets it continue. */
+  stall(): () => void {
+    this.#isStalled = true;
+    return () => {
+      this.#isStalled = false;
+      if (!this.hasEnded) this.process.machine.scheduler.add(this);
+    };
   }
 
   sleep(wait: Wait): void {

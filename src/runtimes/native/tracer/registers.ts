@@ -2,6 +2,7 @@
 
 /** Indices of 64-bit words. `call` is the system call that runs when the thread resumes, or -1. */
 export const REGISTER = {
+  rbp: 4,
   r10: 7,
   r9: 8,
   r8: 9,
