@@ -41,7 +41,7 @@ const MOMENTS = ['before', 'after'] as const;
 /** Go gives the CPU of a blocked thread to another one only after up to 20 ms. */
 const DURATIONS_MS = [30, 60, 120, 250, 500, 1500] as const;
 /** The sites of one fault. Many stalls at once would hide each other, but most rare sites are not reached. */
-const SITE_COUNTS = { frequent: [1, 2, 3], rare: [4, 8] } as const;
+const SITE_COUNTS = { frequent: [1, 2, 4], rare: [6, 12] } as const;
 const FREQUENT_CALLS_MIN = 20;
 
 type Moment = Pick<ThreadStall, 'when' | 'crash'>;

@@ -98,7 +98,7 @@ describe(title, options, () => {
       .flatMap(({ evidence }) => evidence.stalls ?? []);
 
   it('finds the race unaided, replays it, and shrinks it to one stall in the function', async () => {
-    const found = await user.runJson(`test ./racy.mjs ${LOAD} --nemesis stall --nemesis-interval 0.3 -t 8`);
+    const found = await user.runJson(`test ./racy.mjs ${LOAD} --nemesis stall --nemesis-interval 0.3 -t 6`);
     expect(found.valid).toBe(false);
     expect((await user.run(`replay ${found.run}`)).stdout).toContain(`same trace hash ${found.traceHash}`);
     const { stdout } = await user.run(`shrink ${found.run} --jobs 1 --no-report`);
@@ -107,7 +107,7 @@ describe(title, options, () => {
     );
   });
 
-  it('names a site of a stripped program alike in each run, and stalls a process beside another', async () => {
+  it('names a site of a stripped program alike in each run, and stalls one of its processes', async () => {
     const first = await user.runJson(`test ./stripped.mjs ${LOAD} ${AT_RENAME}`);
     const [{ site, stack }] = stallsOf(first.run);
     expect(stack[0]).toMatch(/^stripped\+0x/);

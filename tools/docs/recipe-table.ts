@@ -3,10 +3,11 @@ import type { Recipe } from '../../src/engine/search/recipe.ts';
 import { RECIPES } from '../../src/engine/search/recipes.ts';
 import { withTable } from './marked-table.ts';
 
-function row({ name, requires, summary, finds, envWeight, isPerWorkload }: Recipe): string[] {
+function row({ name, requires, summary, finds, envWeight, isPerWorkload, stallsThreads }: Recipe): string[] {
+  const needs = [requires === 'rareCalls' ? 'rare file calls' : requires, stallsThreads && 'native servers'];
   return [
     `\`${name}\`${isPerWorkload ? ' †' : ''}${envWeight === undefined ? '' : ' ‡'}`,
-    requires === 'rareCalls' ? 'rare file calls' : (requires ?? ''),
+    needs.filter(Boolean).join(', '),
     summary,
     finds,
   ];

@@ -9,12 +9,13 @@ export const ANY_SITE = '*';
 /** The operator's work that is not a maintenance task. */
 export const MEMBERSHIP_WORK = 'membership';
 
-/** The calls through which threads and processes affect each other. A delay in a sleep or a poll adds little. */
+/** Threads and processes affect each other through these calls. A delay in a sleep or a poll adds little. */
 export const STALLED_CALLS: readonly string[] = (
-  'read pread64 readv preadv write pwrite64 writev pwritev sendfile copy_file_range open openat creat close ' +
-  'stat lstat fstat newfstatat statx access getdents64 fsync fdatasync sync_file_range msync fallocate ' +
-  'truncate ftruncate rename renameat renameat2 link linkat unlink unlinkat mkdir mkdirat rmdir flock fcntl ' +
-  'mmap munmap futex semop semtimedop connect accept accept4 shutdown sendto sendmsg recvfrom recvmsg'
+  'read pread64 readv preadv write pwrite64 writev pwritev sendfile copy_file_range open openat creat ' +
+  'close stat lstat fstat newfstatat statx access getdents64 fsync fdatasync sync_file_range msync ' +
+  'fallocate truncate ftruncate rename renameat renameat2 link linkat unlink unlinkat mkdir mkdirat ' +
+  'rmdir flock fcntl mmap munmap futex semop semtimedop connect accept accept4 shutdown sendto sendmsg ' +
+  'recvfrom recvmsg'
 ).split(' ');
 
 /** A system call, and the stack from which a program makes it. */
@@ -49,7 +50,7 @@ export type StallTrial = `${ThreadStall['when']} ${'delay' | 'crash'}`;
 export interface SiteUse {
   readonly id: string;
   readonly calls: number;
-  /** The maintenance tasks or `MEMBERSHIP_WORK` during which it has occurred; empty if also at other times. */
+  /** The tasks or `MEMBERSHIP_WORK` during which the site has occurred; empty if also at other times. */
   readonly onlyDuring: readonly string[];
   /** One for each stall, and a fraction for each fault that has waited for the site in vain. */
   readonly tries: Readonly<Partial<Record<StallTrial, number>>>;

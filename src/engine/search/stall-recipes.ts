@@ -1,7 +1,7 @@
 /**
- * The recipes that stall single threads. The first seed knows no call site, so its nemesis chooses among those
- * that the run itself has reached, in the rehearsal of a task too. Each later seed names the sites that the
- * soak has tried least. They are a part of its schedule, so its command reproduces it without the soak.
+ * The recipes that stall single threads. The first seed knows no call site, so its nemesis chooses among
+ * those that the run itself has reached, in the rehearsal of a task too. Each later seed names the sites that
+ * the soak has tried least. They are a part of its schedule, so its command reproduces it without the soak.
  */
 import { inlineSchedule } from '../../core/faults/fault-schedule.ts';
 import {
@@ -25,7 +25,7 @@ const CRASH = { forS: 0.75, everyS: 3 } as const;
 const TASK = { forS: 1.5, everyS: 2 } as const;
 const CHANGE = { forS: 6, everyS: 18 } as const;
 /** A few more than a seed can try. Each makes its command longer. */
-const SITES_NAMED = { routine: 32, ofWork: 8 } as const;
+const SITES_NAMED = { routine: 32, ofWork: 6 } as const;
 /** A crash costs a start, and most races need none. */
 const CRASH_TURNS = [false, false, true] as const;
 
@@ -58,7 +58,10 @@ function stalledThreads(draw: Draw): SeedOptions {
   const texts = facts.callSites?.length || moment.crash ? aimOf(draw, moment) : {};
   const repeat = Math.max(2, Math.floor((load.timeLimitS - WARM_UP_S) / everyS));
   return {
-    schedule: inlineSchedule([{ atS: WARM_UP_S, forS, fault: 'stall', on: [], texts }], { repeat, everyS }),
+    schedule: inlineSchedule([{ atS: WARM_UP_S, forS, fault: 'stall', on: ['all'], texts }], {
+      repeat,
+      everyS,
+    }),
     timeLimitS: Math.ceil(WARM_UP_S + repeat * everyS),
     concurrency: '4n',
   };

@@ -93,7 +93,8 @@ export class SimStallFaults implements StallFaults, CallWatch {
   #effectOf({ hits, crashed, fault }: Armed): Effect {
     if (hits.length > 0)
       return { count: hits.length, evidence: { stalls: hits, ...crashEvidence(fault, crashed) } };
-    const where = fault.sites.includes(ANY_SITE) ? 'a call site' : fault.sites.join(' or ');
+    const [first = ANY_SITE, ...others] = fault.sites;
+    const where = first === ANY_SITE || others.length > 0 ? 'the awaited call sites' : first;
     const reason = `no thread of a native server reached ${fault.call ? `${fault.call} in ` : ''}${where}`;
     return { count: 0, evidence: { reason } };
   }

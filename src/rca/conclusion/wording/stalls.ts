@@ -5,7 +5,7 @@ import { counted, duration } from './phrases.ts';
 
 const CALLERS_IN_SENTENCE = 2;
 
-/** `before fsync in wal.(*WAL).sync (called from wal.(*WAL).Save)`, without the directories of Go's packages. */
+/** `before fsync in wal.(*WAL).sync (called from wal.(*WAL).Save)`, without the paths of Go's packages. */
 export function stallSiteText({ when, call, stack }: StallHit, callersMax = Infinity): string {
   const [own, ...callers] = stack.map((name) => String(name).replace(/^[\w./-]*\//, ''));
   const shown = callers.slice(0, callersMax);

@@ -8,7 +8,7 @@ const MAGICS: readonly number[] = [0xffff_fff0, 0xffff_fff1];
 /** Offsets in `runtime.pcHeader` and in `runtime._func`. */
 const HEADER = { count: 8, text: 24, names: 32, units: 40, files: 48, values: 56, functions: 64 } as const;
 const FUNCTION = { name: 4, file: 20, line: 24, unit: 32 } as const;
-/** By the magics of Go 1.2 and 1.16: where the header has these offsets. Go 1.2 counts from the table's start. */
+/** By the magics of Go 1.2 and 1.16: where the header has these offsets. Go 1.2 has no such offsets. */
 const OLD_HEADERS: ReadonlyMap<number, { readonly names?: number; readonly functions?: number }> = new Map([
   [0xffff_fffb, {}],
   [0xffff_fffa, { names: 24, functions: 56 }],

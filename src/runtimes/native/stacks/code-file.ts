@@ -1,4 +1,4 @@
-/** What a program or a library says about its instructions: their functions, and how to find their callers. */
+/** What a program or a library says about its instructions: their functions and their callers. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { ElfFile, type FunctionSymbol, type Section } from '../abi/elf.ts';
