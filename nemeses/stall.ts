@@ -36,7 +36,7 @@ const SELECTORS = {
   one: VICTIMS.one!,
   leader: VICTIMS.leader!,
   follower: VICTIMS.follower!,
-};
+} as const;
 const MOMENTS = ['before', 'after'] as const;
 /** Go gives the CPU of a blocked thread to another one only after up to 20 ms. */
 const DURATIONS_MS = [30, 60, 120, 250, 500, 1500] as const;

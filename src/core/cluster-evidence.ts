@@ -27,7 +27,7 @@ export interface ClusterEvidence {
   readonly nodeFacts?: readonly NodeFacts[] | undefined;
   /** The calls with which simulated servers have changed their files under load. */
   readonly fileCalls?: FileCallCounts;
-  /** Set if the run has stalls of threads. */
+  /** Set if threads can be stalled. Only a run with such faults records their call sites. */
   readonly callSites?: readonly SiteUse[];
   /** The native programs, libraries and images that have run in the simulator. */
   readonly nativeFiles?: readonly NativeInput[];

@@ -55,7 +55,7 @@ export interface SeedCoverage extends FaultCoverage {
   readonly nodeFacts?: readonly NodeFacts[];
   /** In the simulator: set if servers changed their files under load. */
   readonly fileCalls?: FileCallCounts;
-  /** Set if the seed has stalls of threads. */
+  /** Set if threads can be stalled. Only a seed with such faults records their call sites. */
   readonly callSites?: readonly SiteUse[];
   /** Set for Node programs in the simulator. */
   readonly code?: readonly FileCoverage[];

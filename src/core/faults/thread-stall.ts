@@ -67,8 +67,8 @@ export interface StallHit extends Pick<ThreadStall, 'when' | 'crash'> {
   readonly lastedMs: number;
 }
 
-/** A site that occurs only during an operator's work is tried this much more often than another. */
-const WORK_WEIGHT = 3;
+/** The count of a site's calls costs less than one try, and an operator's work takes this much off. */
+const COST = { perCallBit: 1 / 32, ofWork: -0.25 } as const;
 
 export function stallTrialOf({ when, crash }: Pick<ThreadStall, 'when' | 'crash'>): StallTrial {
   return `${when} ${crash === undefined ? 'delay' : 'crash'}`;
@@ -81,9 +81,9 @@ export function matchesSite(pattern: string, { id, frames }: Pick<CallSite, 'id'
 }
 
 /**
- * Orders call sites by how much another stall is worth. Take a `write` to the log with 4,000 calls, and the
- * `rename` that ends a compaction with 3. Untried, they have the costs 13 and 1, so the `rename` comes first.
- * Each try multiplies a cost by 16, which sends the `rename` behind the untried `write`.
+ * Orders call sites by how much another stall is worth. Take a `write` to the log with 4,000 calls (12 bits),
+ * and the `rename` that ends a compaction with 3. Untried, they cost 0.38 and -0.19, so the `rename` comes
+ * first. Each try adds 1, which sends the `rename` behind the untried `write`.
  *
  * `draw` returns a number below 1, which breaks ties.
  */
@@ -93,8 +93,9 @@ export function leastTriedSites<Site extends SiteUse>(
   draw: () => number,
 ): Site[] {
   const costOf = ({ calls, onlyDuring, tries }: SiteUse): number =>
-    (16 ** (tries[trial] ?? 0) * (1 + Math.log2(1 + calls) + draw())) /
-    (onlyDuring.length > 0 ? WORK_WEIGHT : 1);
+    (tries[trial] ?? 0) +
+    (32 - Math.clz32(calls) + draw()) * COST.perCallBit +
+    (onlyDuring.length > 0 ? COST.ofWork : 0);
   return sites
     .map((site) => ({ site, cost: costOf(site) }))
     .sort((a, b) => a.cost - b.cost)

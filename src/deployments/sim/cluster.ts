@@ -158,12 +158,7 @@ export class SimCluster implements Cluster {
   }
 
   evidence(): ClusterEvidence {
-    const callSites = this.#system.stalls?.sites.map(({ id, calls, onlyDuring, tries }) => ({
-      id,
-      calls,
-      onlyDuring,
-      tries,
-    }));
+    const callSites = this.#system.callSites?.();
     return { ...gatheredEvidence(this), ...(callSites && { callSites }) };
   }
 

@@ -94,11 +94,13 @@ const HAS_NATIVE_SERVERS = new WeakMap<Server, boolean>();
 
 /** The result is cached, because each look at a target's capabilities needs it. */
 export function hasNativeServers(target: Server): boolean {
-  if (!HAS_NATIVE_SERVERS.has(target))
-    HAS_NATIVE_SERVERS.set(
-      target,
-      target.kind === 'compose' || (target.kind === 'server' && hasNativeCommand(target)),
-    );
+  if (target.kind !== 'server') return target.kind === 'compose';
+  try {
+    if (!HAS_NATIVE_SERVERS.has(target)) HAS_NATIVE_SERVERS.set(target, hasNativeCommand(target));
+  } catch {
+    // The target's `command` has thrown, which `whyNotSimulated` reports before a run.
+    return false;
+  }
   return HAS_NATIVE_SERVERS.get(target)!;
 }
 

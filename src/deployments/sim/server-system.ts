@@ -9,6 +9,7 @@ import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import { BadInputError, FaultlineError, messageOf, withOwnClass } from '../../core/errors.ts';
+import type { SiteUse } from '../../core/faults/thread-stall.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import { HangError } from '../../core/hang-error.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
@@ -55,6 +56,7 @@ import { Launchers, type LoadedRuntimes } from './runtimes.ts';
 import { ServerInvariants } from './server-invariants.ts';
 import { installFolderOf, projectsOf, ServerNodes, simulatedHttpDriver } from './server-nodes.ts';
 import { ServerStops } from './server-stops.ts';
+import { hasNativeServers } from './server-support.ts';
 import { invariantsOf, type SimSystem } from './system.ts';
 import { simTestExecutor } from './test-process.ts';
 import type { SliceGuard } from './time.ts';
@@ -551,6 +553,17 @@ export class ServerSystem implements SimSystem {
 
   codeCoverage(): readonly FileCoverage[] {
     return this.#runtime.coverage.files;
+  }
+
+  callSites(): readonly SiteUse[] | undefined {
+    const isNative = [...this.#servers.values()].some((server) => server.isNative);
+    if (!isNative || !hasNativeServers(serverTarget(this.#spec.target))) return undefined;
+    return (this.stalls?.sites ?? []).map(({ id, calls, onlyDuring, tries }) => ({
+      id,
+      calls,
+      onlyDuring,
+      tries,
+    }));
   }
 
   nativeFiles(): readonly string[] {

@@ -3,6 +3,7 @@
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
+import type { SiteUse } from '../../core/faults/thread-stall.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -67,6 +68,7 @@ export interface SimSystem {
   /** Calls back when the system has come to rest, or has had its time to. */
   settle?(done: () => void): void;
   codeCoverage?(): readonly FileCoverage[];
+  callSites?(): readonly SiteUse[] | undefined;
   nativeFiles?(): readonly string[];
   hostLookups?(): readonly HostLookup[];
   diskReach?(): CheckResult | undefined;

@@ -44,7 +44,8 @@ export function whyInapplicable(
   if (facts === undefined && envWeight === undefined) return 'it is only for servers';
   if (facts !== undefined && requires !== undefined && !hasAny(requires, facts))
     return `it needs ${PRECONDITIONS[requires]}, and the soak has seen none`;
-  if (stallsThreads && facts?.callSites === undefined) return 'it needs native servers in the simulator';
+  if (stallsThreads && facts?.callSites === undefined)
+    return 'it needs native servers in the simulator, and the soak has seen none';
   const given = new Set(decides.filter((each) => !open[each]).map((each) => DECISIONS[each]));
   return given.size === 0 ? undefined : `your options or the target decide ${[...given].join(' and ')}`;
 }

@@ -3,10 +3,10 @@ import type { SiteUse, StallTrial } from '../../core/faults/thread-stall.ts';
 
 export class KnownSites {
   readonly #byId = new Map<string, SiteUse>();
-  list: readonly SiteUse[] = [];
+  /** Undefined until a seed has shown that threads can be stalled. */
+  list: readonly SiteUse[] | undefined;
 
   add(sites: readonly SiteUse[]): void {
-    if (sites.length === 0) return;
     for (const site of sites) this.#byId.set(site.id, merged(site, this.#byId.get(site.id)));
     this.list = [...this.#byId.values()];
   }

@@ -60,20 +60,19 @@ it('adds no nemesis to an adaptive seed that its recipe already has', async () =
 const CLUSTER = fileURLToPath(new URL('../../../test/fixtures/async-primary/target.yaml', import.meta.url));
 const ON_SERVICE = { target: SERVICE, on: 'sim' };
 
-it.each(RECIPES.filter((each) => each !== BRANCH_RECIPE && !OPERATOR_RECIPES.includes(each)))(
-  '$name keeps the options that it does not decide',
-  async ({ name, decides, requires }) => {
-    const target = requires === 'leader' ? CLUSTER : SERVICE;
-    const given = {
-      opTimeoutS: 7,
-      ...(!decides.includes('load') && { rate: 9, timeLimitS: 3 }),
-      ...(!decides.includes('recovery') && { recoveryS: 4 }),
-      ...(!decides.includes('faults') && { nemeses: [decides.includes('steps') ? 'step' : 'pause'] }),
-    };
-    for (const scenario of await sample({ ...ON_SERVICE, target, ...given }, 3, name, LAYERED, 1))
-      expect(scenario).toMatchObject(given);
-  },
-);
+it.each(
+  RECIPES.filter((each) => each !== BRANCH_RECIPE && !OPERATOR_RECIPES.includes(each) && !each.stallsThreads),
+)('$name keeps the options that it does not decide', async ({ name, decides, requires }) => {
+  const target = requires === 'leader' ? CLUSTER : SERVICE;
+  const given = {
+    opTimeoutS: 7,
+    ...(!decides.includes('load') && { rate: 9, timeLimitS: 3 }),
+    ...(!decides.includes('recovery') && { recoveryS: 4 }),
+    ...(!decides.includes('faults') && { nemeses: [decides.includes('steps') ? 'step' : 'pause'] }),
+  };
+  for (const scenario of await sample({ ...ON_SERVICE, target, ...given }, 3, name, LAYERED, 1))
+    expect(scenario).toMatchObject(given);
+});
 
 it.each(OPERATOR_RECIPES)(
   '$name aims each outage at the node and the time of some work',

@@ -27,7 +27,6 @@ import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { NS_PER_MS } from '../../core/time.ts';
 import { inapplicableText } from '../../core/warnings/search-rows.ts';
-import { hasNativeServers } from '../../deployments/sim/server-support.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { clusterOf, membersOf } from '../../target/cluster-declaration.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
@@ -100,8 +99,7 @@ export class Search {
   readonly #planner: RoundPlanner | undefined;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
-  /** Undefined unless threads can be stalled. */
-  readonly #sites: KnownSites | undefined;
+  readonly #sites = new KnownSites();
   readonly #warmUp = new WarmUp();
   readonly #failover = new FailoverTime();
   /** By workload, for those with a valid burst. Null once a burst has done what it is for. */
@@ -130,7 +128,6 @@ export class Search {
     this.#declared = declaredNodes(target, input.nodes ?? target.nodeCount);
     this.#real = real;
     this.#selected = selected;
-    if (real === undefined && isServer(target) && hasNativeServers(target)) this.#sites = new KnownSites();
     if (roundsPerSeed !== 1 && allowsRounds(input, target))
       this.#planner = new RoundPlanner({ roundsPerSeed, isReal: real !== undefined, budget: real?.budget });
     const expectedS = (recipe: Recipe): number =>
@@ -312,7 +309,7 @@ export class Search {
 
   #observe({ coverage, counts, durationMs }: SeedResult, declared: DeclaredNodes, isBurst: boolean): void {
     this.#rareCalls.add(coverage?.fileCalls ?? {}, counts.ok, durationMs);
-    this.#sites?.add(coverage?.callSites ?? []);
+    if (coverage?.callSites !== undefined) this.#sites.add(coverage.callSites);
     if (coverage?.nodeFacts === undefined) return;
     this.#nodeFacts = mergedFacts(this.#nodeFacts, coverage.nodeFacts);
     const isSilent =
@@ -332,7 +329,7 @@ export class Search {
       ...topology,
       ...operator,
       rareCalls: this.#rareCalls.list(),
-      ...(this.#sites && { callSites: this.#sites.list }),
+      ...(this.#sites.list && { callSites: this.#sites.list }),
       servesLate: this.#servesLate,
       ...warmUp,
       ...(hasLeader && { hasLeader }),

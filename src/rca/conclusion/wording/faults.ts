@@ -232,7 +232,10 @@ const KINDS: ReadonlyMap<string | undefined, KindWords> = new Map(
       noun: 'rollout',
       wording: ({ their, when }) => `a rollout began to replace ${their('pod')} ${when}`,
     },
-    stall: { noun: 'thread stall', wording: ({ fact, when }) => stallText(fact, when) },
+    stall: {
+      noun: 'thread stall',
+      wording: ({ fact, who, when }) => stallText(fact, when) ?? `a stall was armed on ${who} ${when}`,
+    },
     step: { noun: 'step fault', wording: ({ fact, when }) => stepFaultText(fact, when) },
     upgrade: { noun: 'version change', wording: upgrade },
     watch: { noun: 'watch fault', wording: failpoint },

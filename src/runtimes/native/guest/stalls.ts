@@ -6,8 +6,8 @@ import { type CallSite, STALLED_CALLS } from '../../../core/faults/thread-stall.
 import type { CallWatch } from '../../program-runtime.ts';
 import { PROT } from '../abi/constants.ts';
 import { nameOfCall, numberOfCall } from '../abi/system-calls.ts';
-import { CallSites } from '../stacks/call-sites.ts';
 import { REGISTER } from '../tracer/registers.ts';
+import { CallSites } from './call-sites.ts';
 import type { Thread } from './thread.ts';
 
 const CALLS: ReadonlySet<number> = new Set(STALLED_CALLS.map(numberOfCall));

@@ -5,11 +5,11 @@ import { mix32 } from '../../../core/random.ts';
 import { attempt, Errno } from '../../../sim/kernel/errno.ts';
 import { nameOfCall } from '../abi/system-calls.ts';
 import { PAGE_BYTES, readLong } from '../abi/words.ts';
-import type { AddressSpace } from '../guest/address-space.ts';
-import type { Thread } from '../guest/thread.ts';
+import { CodeFile, type Frame } from '../stacks/code-file.ts';
 import type { GuestMemory } from '../tracer/guest-memory.ts';
 import { REGISTER } from '../tracer/registers.ts';
-import { CodeFile, type Frame } from './code-file.ts';
+import type { AddressSpace } from './address-space.ts';
+import type { Thread } from './thread.ts';
 
 /** Go's libraries alone put about six frames between a program and its call. */
 const FRAMES_MAX = 16;
