@@ -82,6 +82,9 @@ describe(title, options, () => {
     'racy.mjs': target('./racy'),
     'stripped.mjs': target('./stripped', 'forks'),
     'locking.mjs': target('./locking'),
+    'two-stalls.yaml': `
+- { at: 0.1, for: 0.1, fault: stall, site: main, duration: 10ms }
+- { at: 0.3, for: 0.6, fault: stall, site: rewrite_set, call: rename, when: before, duration: 300ms }`,
   });
   beforeAll(() => {
     for (const [name, flags] of Object.entries(BUILDS))
@@ -97,13 +100,19 @@ describe(title, options, () => {
       .flatMap((line) => JSON.parse(line).value.effect.evidence.byFault)
       .flatMap(({ evidence }) => evidence.stalls ?? []);
 
-  it('finds the race unaided, replays it, and shrinks it to one stall in the function', async () => {
+  it('finds the race unaided, and replays it', async () => {
     const found = await user.runJson(`test ./racy.mjs ${LOAD} --nemesis stall --nemesis-interval 0.3 -t 6`);
     expect(found.valid).toBe(false);
     expect((await user.run(`replay ${found.run}`)).stdout).toContain(`same trace hash ${found.traceHash}`);
+  });
+
+  it('shrinks a failure to the stall that matters, and names its function', async () => {
+    const found = await user.runJson(`test ./racy.mjs ${LOAD} --schedule ./two-stalls.yaml -t 1`);
+    expect(stallsOf(found.run)).toHaveLength(2);
     const { stdout } = await user.run(`shrink ${found.run} --jobs 1 --no-report`);
+    expect(stdout).not.toContain('in main');
     expect(stdout.replace(/\s+/g, ' ')).toMatch(
-      /a thread of n1 was stalled for [\d.]+ m?s (before|after) \w+ in rewrite_set \(called from compactor/i,
+      /a thread of n1 was stalled for [\d.]+ m?s before rename in rewrite_set \(called from compactor/i,
     );
   });
 

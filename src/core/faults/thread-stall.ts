@@ -25,8 +25,8 @@ export interface CallSite {
   readonly call: string;
   /** The functions, the innermost first. One without a symbol is named by its file and its offset. */
   readonly frames: readonly string[];
-  /** The number of leading frames that belong to the C library or to Go's standard library. */
-  readonly libraryDepth: number;
+  /** The innermost run of those outside the C library and Go's standard library; all if there is none. */
+  readonly ownFrames: readonly string[];
 }
 
 /** Each of `sites` stalls the first thread that reaches it on one of the nodes. */

@@ -13,7 +13,9 @@ import { diagnose, hasRecordedCalls } from './mechanisms/mechanism.ts';
 import { storyOf } from './story.ts';
 import { diagnosisSentences } from './wording/diagnosis.ts';
 import { outcomeSentence } from './wording/outcome.ts';
+import { sentence } from './wording/phrases.ts';
 import { leadingSentences, withUnknownCause } from './wording/sentences.ts';
+import { remainingStallClauses } from './wording/stalls.ts';
 
 export type { ConclusionInput };
 
@@ -23,7 +25,10 @@ export function conclusionOf(given: ConclusionInput, findings: readonly string[]
   const story = storyOf(input);
   const diagnosis = diagnose(input);
   const outcome = outcomeSentence(story, input, diagnosis);
-  if (diagnosis !== undefined) return [...diagnosisSentences(diagnosis), ...findings, outcome];
+  if (diagnosis !== undefined) {
+    const stalls = remainingStallClauses(input).map((clause) => sentence(clause, input.nodes));
+    return [...diagnosisSentences(diagnosis), ...stalls, ...findings, outcome];
+  }
   // A violated assertion is a cause. Faults and operations are only a trigger.
   const isTrigger =
     (hasRecordedCalls(input) || input.isShrunk === true) &&

@@ -1,4 +1,5 @@
 /** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
+
 import type { Cause } from '../../views/report.ts';
 import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
@@ -9,6 +10,7 @@ import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
 import { outcomeSentence } from '../conclusion/wording/outcome.ts';
 import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
+import { remainingStallClauses } from '../conclusion/wording/stalls.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import { findingSentences } from './sentences.ts';
@@ -93,6 +95,7 @@ export function conclusionOfCopies(
   const violation = story.facts.find(({ kind }) => kind === 'violation');
   const context = [
     ...neededFaults(input),
+    ...remainingStallClauses(input),
     ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
   ];
   return {

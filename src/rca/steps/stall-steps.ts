@@ -12,7 +12,7 @@ export function stallSteps(faults: readonly FaultRecord[], actions: readonly Pro
     order: actions.findLastIndex(({ timeNs }) => timeNs / 1e6 <= hit.atMs) + 0.5,
     atMs: hit.atMs,
     lanes: [hit.node],
-    title: 'a thread stalls',
+    title: 'stall',
     body: `for ${duration(hit.lastedMs)} ${stallSiteText(hit)}${stallCrashText(hit)}`,
     notes: [],
     stack: [],

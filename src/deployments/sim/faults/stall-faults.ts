@@ -139,7 +139,7 @@ export class SimStallFaults implements StallFaults, CallWatch {
     armed.waiting = crash === undefined ? armed.waiting.filter((each) => !matchesSite(each, site)) : [];
     this.#addTries(site.id, fault, 1);
     const beginNs = this.#world.nowNs;
-    const stack = site.frames.slice(site.libraryDepth, site.libraryDepth + STACK_SHOWN_MAX);
+    const stack = site.ownFrames.slice(0, STACK_SHOWN_MAX);
     const hit = { node: machine.id, site: site.id, call: site.call, when, stack, atMs: beginNs / NS_PER_MS };
     const index = hits.push({ ...hit, lastedMs: 0 }) - 1;
     const end = (cause?: 'killed'): void => {

@@ -37,13 +37,11 @@ export class CallSites {
     // The C library has several instructions for one call, and chooses by the number of threads.
     const key = frames.slice(1).reduce((hash, { offset }) => mix32(hash ^ offset) + 1, mix32(call + 1)) >>> 0;
     if (!this.#sites.has(key)) {
-      const libraryDepth = frames.findIndex(({ owner }) => owner === 'program');
-      this.#sites.set(key, {
-        id: idOf(key),
-        call: nameOfCall(call),
-        frames: frames.map(({ name }) => name),
-        libraryDepth: Math.max(0, libraryDepth),
-      });
+      const names = frames.map(({ name }) => name);
+      const start = frames.findIndex(({ owner }) => owner === 'program');
+      const end = frames.findIndex(({ owner }, i) => i > start && owner !== 'program');
+      const ownFrames = start < 0 ? names : names.slice(start, end < 0 ? undefined : end);
+      this.#sites.set(key, { id: idOf(key), call: nameOfCall(call), frames: names, ownFrames });
     }
     return this.#sites.get(key);
   }
