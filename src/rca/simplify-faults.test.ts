@@ -27,6 +27,17 @@ it('a fault is tried without the nodes that are on none of its links', () => {
   expect(simpler(['n2'])).toEqual([]);
 });
 
+it('a stall is tried with fewer call sites, and without its crash', () => {
+  const value = { nodes: ['n1'], sites: ['a', 'b'], crash: 'kill' };
+  const run = { plan: { ops: [{ thread: -1, timeNs: 0, f: 'stall', value }] } } as unknown as Reproduction;
+  const candidates = simplerFaults(run, [{ begin: 'stall', end: 'heal', kind: 'stall' }]);
+  expect([...candidates].map(({ plan }) => plan.ops[0]!.value)).toEqual([
+    { ...value, sites: ['b'] },
+    { ...value, sites: ['a'] },
+    { nodes: ['n1'], sites: ['a', 'b'] },
+  ]);
+});
+
 it('a step fault is tried in place of the one before it', () => {
   const pairs = ['hold', 'reset'].map((begin) => ({ begin, end: 'stop', kind: 'step' }));
   const ops = ['hold', 'add', 'reset', 'stop'].map((f, timeNs) => ({

@@ -108,7 +108,7 @@ describe(title, options, () => {
 
   it('shrinks a failure to the stall that matters, and names its function', async () => {
     const found = await user.runJson(`test ./racy.mjs ${LOAD} --schedule ./two-stalls.yaml -t 1`);
-    expect(stallsOf(found.run)).toHaveLength(2);
+    expect(stallsOf(found.run).map(({ stack }) => stack[0])).toContain('main');
     const { stdout } = await user.run(`shrink ${found.run} --jobs 1 --no-report`);
     expect(stdout).not.toContain('in main');
     expect(stdout.replace(/\s+/g, ' ')).toMatch(

@@ -330,6 +330,15 @@ describe('the words for a fault', () => {
       'n2 was stopped for an upgrade (v1 to v2) at 0.500 s.',
       fault('upgrade', 'upgrade', {}, { version: { n2: 'v1 to v2' } }),
     ],
+    [
+      'A thread of n2 was stalled for 60 ms after rename in save at 0.550 s.',
+      fault(
+        'stall',
+        'stall-thread',
+        {},
+        { stalls: [{ node: 'n2', call: 'rename', when: 'after', stack: ['save'], atMs: 550, lastedMs: 60 }] },
+      ),
+    ],
     ['Watch events were dropped at 0.500 s for 200 ms.', fault('watch', 'break-watch', { mode: 'dropped' })],
     ['The fault "flush" was injected on n2 at 0.500 s for 200 ms.', fault('cache', 'flush')],
     [
