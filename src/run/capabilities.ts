@@ -192,7 +192,7 @@ export async function checkCapabilities(
   if (lacking.includes('process.stall') && deployment.deterministic === true)
     throw new BadInputError(
       'no-capability',
-      `the nemesis "${nemesis.name}" needs servers that the simulator runs as native programs, and ` +
+      `the nemesis "${nemesis.name}" needs process.stall, which applies only to native servers, and ` +
         `"${target.name}" has none; use the nemesis "pause"`,
     );
   if (lacking.every((need) => need.startsWith('pod.')))

@@ -28,7 +28,7 @@ const isAt = (atMs: number, seconds = NaN): boolean => Math.abs(atMs - 1000 * se
 const witnessOp = (op: number, { witness }: Run): PlainOp | undefined =>
   witness.find(({ index }) => index === op);
 const recordedHits = ({ evidence }: FaultRecord): { atMs: number }[] =>
-  [evidence.firstHit ?? [], evidence.laterHits ?? []].flat().map(Object);
+  [evidence.firstHit ?? [], evidence.laterHits ?? [], evidence.stalls ?? []].flat().map(Object);
 
 /** Throws at the first field that is false. */
 export function expectTrueStory(story: Story, input: ConclusionInput): void {
