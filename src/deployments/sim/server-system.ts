@@ -558,12 +558,7 @@ export class ServerSystem implements SimSystem {
   callSites(): readonly SiteUse[] | undefined {
     const isNative = [...this.#servers.values()].some((server) => server.isNative);
     if (!isNative || !hasNativeServers(serverTarget(this.#spec.target))) return undefined;
-    return (this.stalls?.sites ?? []).map(({ id, calls, onlyDuring, tries }) => ({
-      id,
-      calls,
-      onlyDuring,
-      tries,
-    }));
+    return this.stalls?.uses ?? [];
   }
 
   nativeFiles(): readonly string[] {

@@ -7,7 +7,9 @@ export class KnownSites {
   list: readonly SiteUse[] | undefined;
 
   add(sites: readonly SiteUse[]): void {
-    for (const site of sites) this.#byId.set(site.id, merged(site, this.#byId.get(site.id)));
+    for (const site of sites)
+      if (site.calls > 0 || this.#byId.has(site.id))
+        this.#byId.set(site.id, merged(site, this.#byId.get(site.id)));
     this.list = [...this.#byId.values()];
   }
 }
@@ -17,7 +19,7 @@ function merged(next: SiteUse, known: SiteUse | undefined): SiteUse {
   const tries = { ...known.tries };
   for (const [trial, count] of Object.entries(next.tries) as [StallTrial, number][])
     tries[trial] = (tries[trial] ?? 0) + count;
-  const isRoutine = known.onlyDuring.length === 0 || next.onlyDuring.length === 0;
+  const isRoutine = known.onlyDuring.length === 0 || (next.calls > 0 && next.onlyDuring.length === 0);
   const onlyDuring = isRoutine ? [] : [...new Set([...known.onlyDuring, ...next.onlyDuring])];
   return { id: next.id, calls: known.calls + next.calls, onlyDuring, tries };
 }

@@ -26,6 +26,13 @@ it('sums up the seeds, and counts a site as routine once it has occurred outside
   ]);
 });
 
+it('counts the waits for a site that a seed has not reached, or that site would always come first', () => {
+  const known = new KnownSites();
+  known.add([site('a', ['compact'])]);
+  known.add(['a', 'a_function'].map((id) => ({ ...site(id, [], TRIED), calls: 0 })));
+  expect(known.list).toEqual([site('a', ['compact'], TRIED)]);
+});
+
 it('names the routine sites that earlier seeds have not tried', () => {
   const known = [...several('old', 40, [], TRIED), ...several('new', 40), site('task', ['compact'])];
   expect(stallsOf('stalled-threads', known)[0].site).toMatch(/^new\d+(\+new\d+)+$/);

@@ -6,7 +6,6 @@ import {
   matchesSite,
   type SiteUse,
   type StallHit,
-  type StallTrial,
   stallTrialOf,
   type ThreadStall,
 } from '../../../core/faults/thread-stall.ts';
@@ -29,7 +28,6 @@ interface Use {
   calls: number;
   /** Null once the site has occurred outside an operator's work. */
   works: Set<string> | null;
-  readonly tries: Partial<Record<StallTrial, number>>;
 }
 
 interface Armed {
@@ -47,6 +45,8 @@ export class SimStallFaults implements StallFaults, CallWatch {
   readonly #isStarting: (node: NodeId) => boolean;
   /** By id. */
   readonly #uses = new Map<string, Use>();
+  /** By id. A fault may wait for a site that only an earlier run has reached. */
+  readonly #tries = new Map<string, SiteUse['tries']>();
   readonly #works: string[] = [];
   #aftermath = { work: '', untilNs: -1 };
   readonly #armed: Armed[] = [];
@@ -57,12 +57,21 @@ export class SimStallFaults implements StallFaults, CallWatch {
   }
 
   get sites(): (CallSite & SiteUse)[] {
-    return Array.from(this.#uses.values(), ({ site, calls, works, tries }) => ({
+    return Array.from(this.#uses.values(), ({ site, calls, works }) => ({
       ...site,
       calls,
       onlyDuring: [...(works ?? [])],
-      tries: { ...tries },
+      tries: this.#tries.get(site.id) ?? {},
     }));
+  }
+
+  /** For the search, which must also learn of the sites that faults have waited for and never seen. */
+  get uses(): SiteUse[] {
+    const unseen = [...this.#tries].filter(([id]) => !this.#uses.has(id));
+    return [
+      ...this.sites.map(({ id, calls, onlyDuring, tries }) => ({ id, calls, onlyDuring, tries })),
+      ...unseen.map(([id, tries]) => ({ id, calls: 0, onlyDuring: [], tries })),
+    ];
   }
 
   /** An operator's work has begun. The result marks its end. */
@@ -106,7 +115,7 @@ export class SimStallFaults implements StallFaults, CallWatch {
 
   onCall(site: CallSite): void {
     if (!this.#uses.has(site.id) && this.#uses.size < SITES_MAX)
-      this.#uses.set(site.id, { site, calls: 0, works: new Set(), tries: {} });
+      this.#uses.set(site.id, { site, calls: 0, works: new Set() });
     const use = this.#uses.get(site.id);
     if (use === undefined) return;
     use.calls++;
@@ -166,8 +175,8 @@ export class SimStallFaults implements StallFaults, CallWatch {
   }
 
   #addTries(id: string, fault: ThreadStall, count: number): void {
-    const tries = this.#uses.get(id)?.tries;
-    if (tries !== undefined) tries[stallTrialOf(fault)] = (tries[stallTrialOf(fault)] ?? 0) + count;
+    const [tries = {}, trial] = [this.#tries.get(id), stallTrialOf(fault)];
+    this.#tries.set(id, { ...tries, [trial]: (tries[trial] ?? 0) + count });
   }
 }
 
