@@ -90,6 +90,20 @@ export function hasNativeCommand(target: Server): boolean {
   );
 }
 
+const HAS_NATIVE_SERVERS = new WeakMap<Server, boolean>();
+
+/** The result is cached, because each look at a target's capabilities needs it. */
+export function hasNativeServers(target: Server): boolean {
+  if (target.kind !== 'server') return target.kind === 'compose';
+  try {
+    if (!HAS_NATIVE_SERVERS.has(target)) HAS_NATIVE_SERVERS.set(target, hasNativeCommand(target));
+  } catch {
+    // The target's `command` has thrown, which `whyNotSimulated` reports before a run.
+    return false;
+  }
+  return HAS_NATIVE_SERVERS.get(target)!;
+}
+
 /** True only if it is certain before the run. */
 export function runsOnlyNode(target: Server, spec: ClusterSpec): boolean {
   const { workload, nodes, settings, observers } = spec;

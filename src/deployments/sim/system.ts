@@ -3,6 +3,7 @@
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
+import type { SiteUse } from '../../core/faults/thread-stall.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
@@ -16,6 +17,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
+import type { SimStallFaults } from './faults/stall-faults.ts';
 import type { SimStepFaults } from './faults/step-faults.ts';
 import type { GapGuard } from './guards/gap-guard.ts';
 import type { SimLateExits } from './late-exits.ts';
@@ -27,10 +29,12 @@ export interface SimSystem {
   /** The faults that the target itself provides. */
   readonly faults?: Pick<
     Faults,
-    'members' | 'failpoints' | 'net' | 'connections' | 'proxy' | 'dns' | 'steps'
+    'members' | 'failpoints' | 'net' | 'connections' | 'proxy' | 'dns' | 'steps' | 'stalls'
   >;
   /** Set if the run has step faults. */
   readonly stepWatcher?: SimStepFaults['watcher'] | undefined;
+  /** Set if the run has stalls of threads. */
+  readonly stalls?: SimStallFaults | undefined;
   readonly checkers?: readonly Checker[];
   readonly clientNodes?: readonly NodeId[];
   readonly invariants?: CheckResult | undefined;
@@ -64,6 +68,7 @@ export interface SimSystem {
   /** Calls back when the system has come to rest, or has had its time to. */
   settle?(done: () => void): void;
   codeCoverage?(): readonly FileCoverage[];
+  callSites?(): readonly SiteUse[] | undefined;
   nativeFiles?(): readonly string[];
   hostLookups?(): readonly HostLookup[];
   diskReach?(): CheckResult | undefined;

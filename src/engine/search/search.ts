@@ -47,6 +47,7 @@ import { ALL } from '../seeds/swarm.ts';
 import { applicableRecipes, whyInapplicable } from './applicable-recipes.ts';
 import { Corpus } from './corpus.ts';
 import { FailoverTime } from './failover-time.ts';
+import { KnownSites } from './known-sites.ts';
 import { Ledger } from './ledger.ts';
 import { openOptions } from './open-options.ts';
 import { operatorFacts } from './operator-recipes.ts';
@@ -98,6 +99,7 @@ export class Search {
   readonly #planner: RoundPlanner | undefined;
   readonly #corpus = new Corpus();
   readonly #rareCalls = new RareCalls();
+  readonly #sites = new KnownSites();
   readonly #warmUp = new WarmUp();
   readonly #failover = new FailoverTime();
   /** By workload, for those with a valid burst. Null once a burst has done what it is for. */
@@ -307,6 +309,7 @@ export class Search {
 
   #observe({ coverage, counts, durationMs }: SeedResult, declared: DeclaredNodes, isBurst: boolean): void {
     this.#rareCalls.add(coverage?.fileCalls ?? {}, counts.ok, durationMs);
+    if (coverage?.callSites !== undefined) this.#sites.add(coverage.callSites);
     if (coverage?.nodeFacts === undefined) return;
     this.#nodeFacts = mergedFacts(this.#nodeFacts, coverage.nodeFacts);
     const isSilent =
@@ -326,6 +329,7 @@ export class Search {
       ...topology,
       ...operator,
       rareCalls: this.#rareCalls.list(),
+      ...(this.#sites.list && { callSites: this.#sites.list }),
       servesLate: this.#servesLate,
       ...warmUp,
       ...(hasLeader && { hasLeader }),
