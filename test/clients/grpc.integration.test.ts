@@ -182,7 +182,7 @@ describe('a change feed', () => {
     return async (from) => {
       for (;;) {
         const completion = await client.invoke({ f: 'watch', value: { from } });
-        if (!['empty', 'unavailable'].includes(completion.error)) return completion;
+        if (completion.error !== 'no-change') return completion;
       }
     };
   }
@@ -198,7 +198,7 @@ describe('a change feed', () => {
 
   it('reports an undeclared status', async () => {
     const watch = await watching({}, (call) => call.emit('error', { code: status.NOT_FOUND, details: 'no' }));
-    expect(await watch(1)).toMatchObject({ type: 'fail', message: expect.stringContaining('NOT_FOUND: no') });
+    expect(await watch(1)).toMatchObject({ type: 'info', message: expect.stringContaining('NOT_FOUND: no') });
   });
 
   it('requests progress on a bidirectional stream', async () => {

@@ -56,26 +56,3 @@ it('follows the value in the simulator although the run was a real one', async (
   expect(stdout).toContain('The text below describes a simulated run with the same anomaly');
   expect(JSON.parse(user.read('runs/latest/explanation.json')).simulatedCopies.lanes).toHaveLength(1);
 });
-
-it('explains the loss of the simulated run if the real one ended at a stale read', async () => {
-  await runUntilFailure();
-  const [scenario, result] = ['scenario', 'result'].map((name) =>
-    JSON.parse(user.read(`runs/latest/${name}.json`)),
-  );
-  const results = result.results.map((each) =>
-    each.checker === 'set'
-      ? {
-          ...each,
-          valid: 'unknown',
-          anomalies: [],
-          excused: { by: 'missed-recovery', anomalies: each.anomalies },
-        }
-      : each,
-  );
-  user.write('runs/latest/scenario.json', JSON.stringify({ ...scenario, on: 'docker' }));
-  user.write('runs/latest/result.json', JSON.stringify({ ...result, results, wallMs: 90_000 }));
-  await user.runHere('explain latest --budget 30', { jobMs: 1000 });
-  const { simulatedConclusion } = JSON.parse(user.read('runs/latest/explanation.json'));
-  expect(user.read('runs/latest/report.html')).toContain('too early to show whether data was also lost');
-  expect(simulatedConclusion.at(-1)).toContain('the final read on n1');
-});

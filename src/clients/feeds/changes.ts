@@ -92,8 +92,11 @@ export function noticesIn(step: Step, message: Response, reading: Reading): Noti
     return [{ kind: 'compacted', oldest: oldest === undefined ? undefined : revisionAt(oldest) }];
   }
   if (is(closed)) return [{ kind: 'closed' }];
-  const { isSuccess, status, text } = message;
-  if (!isSuccess) throw new Unexpected(`the status is ${status ?? text}`, { status });
+  const { isSuccess, status } = message;
+  if (!isSuccess)
+    throw new Unexpected(status === undefined ? 'the watch has failed' : `the status is ${status}`, {
+      status,
+    });
   const notices: Notice[] = changesIn(changes!, message, reading);
   if (progress !== undefined && is(progress.when))
     notices.push({ kind: 'progress', revision: revisionAt(progress.revision) });
