@@ -106,7 +106,7 @@ export function checkProgress(watch: Watch, changes: KnownChanges, settling: Set
   if (!isSettled(settling, known, { beginNs: settling.timeNsAt(watch.index) })) return;
   const { findings, explain } = changes;
   findings.add('stalled-watch', () => {
-    const text = `did not get beyond revision ${watch.from}, though operation ${next.by.index} had shown ${next.change[0]} long before`;
+    const text = `was still waiting for revision ${next.change[0]}, although operation ${next.by.index} had shown it long before`;
     const mismatch = outOfRange(
       `the resume revision of operation ${watch.index}`,
       { min: watch.from + 1 },

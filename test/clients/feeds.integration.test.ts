@@ -124,6 +124,14 @@ it.each([
 });
 
 it.each([
+  [(all) => all.slice(1), /only the first one is missing/],
+  [(all) => all.filter(({ v }) => (v ?? null) !== null), /only the deletion is missing/],
+])('the check says which changes a watch lacks %#', async (distort, expected) => {
+  const { invoke } = await start(feedDescription('json-lines'), distort);
+  expect((await invoke(CHECK_CLIENT)).value.problem).toMatch(expected);
+});
+
+it.each([
   [(http) => delete http.watch, /lacks the operation "watch"/],
   [(http) => delete http.watch.stream, /stream/],
   [(http) => delete http.watch.query, /must use \{from\} or \{after\}/],

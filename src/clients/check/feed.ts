@@ -11,6 +11,8 @@ import { type Dialogue, Ended } from './dialogue.ts';
 const LAG_MS = 3000;
 const RETRY_MS = 200;
 const PATHS = 'check "changes", its "decode", and "keyPrefix"';
+const START = 'a watch must start at {from}, or right after {after}';
+const TRIPLES = 'each as [revision, key, value]';
 
 const sortedText = (changes: readonly Change[]): string =>
   JSON.stringify(changes.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]));
@@ -37,11 +39,21 @@ export async function feed(dialogue: Dialogue): Promise<void> {
   await check.read();
   await check.watch({ from: 0 }, PATHS);
   await check.progress();
-  await check.watch({ from: boundary }, 'a watch must start at {from}, or right after {after}');
+  await check.watch({ from: boundary }, START);
   await check.watch({ from: 0, key: 1 }, 'check "oneKey"');
   if (session.sectionOf('compact') === undefined) return;
   await dialogue.write({ f: 'compact', value: boundary });
   await check.watchCompacted();
+}
+
+/** What the missing changes of the first watch say about its description, if they say anything. */
+function likeliestMistake(events: readonly Change[], wanted: readonly Change[]): string | undefined {
+  const areOnly = (some: readonly Change[]): boolean => sortedText(events) === sortedText(some);
+  if (events.length === 0) return 'check "stream", the request, "changes" and "keyPrefix"';
+  if (areOnly(wanted.slice(1))) return `only the first one is missing, so check the start: ${START}`;
+  if (areOnly(wanted.filter(([, , value]) => value !== null)))
+    return 'only the deletion is missing, so check "changes.deleted", or omit "delete" if the feed has none';
+  return undefined;
 }
 
 class FeedCheck {
@@ -94,7 +106,7 @@ class FeedCheck {
     await this.#dialogue.read(
       { f: 'read' },
       {
-        expected: `the items ${items} at revision ${this.latest} or later`,
+        expected: `the items ${items} (${TRIPLES}) at revision ${this.latest} or later`,
         fits: ({ type, value }) => {
           const state = value as { readonly revision: number; readonly items: readonly Change[] };
           return type === 'ok' && state.revision >= this.latest && sortedText(state.items) === items;
@@ -140,8 +152,11 @@ class FeedCheck {
     const { message } = last.completion;
     if (message !== undefined) return `${subject} failed: ${message}; ${hint}`;
     const isEarly = next > from && events.length === 0 && this.#hasProgress();
-    const advice = isEarly ? '"progress.when" must not match the message that only confirms a watch' : hint;
-    return `${subject} returned ${JSON.stringify(events)}, and not ${sortedText(wanted)}; ${advice}`;
+    const advice = isEarly
+      ? '"progress.when" must not match the message that only confirms a watch'
+      : ((hint === PATHS ? likeliestMistake(events, wanted) : undefined) ?? hint);
+    const changes = `${JSON.stringify(events)}, and not ${sortedText(wanted)} (${TRIPLES})`;
+    return `${subject} returned the changes ${changes}; ${advice}`;
   }
 
   #hasProgress(): boolean {

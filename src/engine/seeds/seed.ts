@@ -338,7 +338,10 @@ export function seedResultOf(
   const { results, bootEvents } = outcome;
   const scenario = withRoundsOf(given, outcome.scenario);
   const rounds = roundResults(outcome);
-  const { causes, reasons } = afterReplay(outcome, replayed);
+  // A recipe aims its faults blindly. Their nemesis has had an effect elsewhere, or else it is idle too.
+  const { causes, reasons } = reasoned(
+    afterReplay(outcome, replayed).causes.filter(({ code }) => warnsOfSchedule || code !== 'missed-aim'),
+  );
   const idleNemeses = subjectsOf(causes, 'idle-nemesis');
   const idleTriggers = subjectsOf(causes, 'idle-trigger');
   const silentNemeses = idleNemeses.filter((name) => metSilence(name, outcome));

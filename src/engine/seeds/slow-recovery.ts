@@ -142,7 +142,8 @@ export async function hasDoubtfulAnomalies(outcome: RunOutcome, catalog: Catalog
 /** Whether the run has not passed, but might with a longer recovery period. */
 export async function mayPassLater(outcome: RunOutcome, catalog: Catalog): Promise<boolean> {
   const { valid, causes, evidence, isTooSlow } = outcome;
-  if (causes.every(isIdle) || evidence.notReady !== undefined) return false;
+  const lacksOnlyFaults = causes.every((cause) => isIdle(cause) || cause.code === 'missed-aim');
+  if (lacksOnlyFaults || evidence.notReady !== undefined) return false;
   if (valid !== false) return !evidence.interrupted && !isTooSlow;
   return (await finalAnomaliesOf(outcome, catalog)).length === 0;
 }
