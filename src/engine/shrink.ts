@@ -22,13 +22,14 @@ import type { CheckResult } from '../core/verdict/verdict.ts';
 import type { Recorder } from '../rca/copies/follow-value.ts';
 import { withoutRounds } from '../rca/fewer-rounds.ts';
 import { distinct, firstCandidates } from '../rca/first-candidates.ts';
-import { isMerelyLate, outlastedNs } from '../rca/recovery-period.ts';
+import { isMerelyLate, keepsRecovery, outlastedNs, patientTrials } from '../rca/recovery-period.ts';
 import { deriveShortWaits, hasShortWaits, longestRecoveryNs, type Proof } from '../rca/short-waits.ts';
 import { shrink } from '../rca/shrink.ts';
 import { isSameExit } from '../rca/trials.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { noteFallbacks } from '../run/native-fallback.ts';
 import { earliestProof } from '../run/trial.ts';
+import { staleCountOf } from '../run/unsettled-loss.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { isServer } from '../target/kinds.ts';
@@ -149,10 +150,17 @@ export async function withShrunk<T>(
     const replay = (run: Reproduction) => pool.replay(run, signal);
     const observedNs = longestRecoveryNs(stored.history, faults);
     const record = (run: Reproduction) => recordWithActions(run, pool, signal, catalog);
+    // The checker of an outage waits for the recovery period by itself.
+    const mayRecover = proof.leads?.outage === undefined && (await mayBeLate(original, catalog));
+    const recoveryNs = mayRecover ? outlastedNs(original, proof.provenNs) : 0;
+    // While nodes disagree, a run has not yet shown which of them gives up its data, so no run is cut short.
+    const keptNs = staleCountOf(results) > 0 ? recoveryNs : 0;
+    const isLongEnough = (run: Reproduction): boolean => keptNs === 0 || keepsRecovery(run, keptNs);
     const startFrom = async (basis: Reproduction, basisProof: Proof) => {
       const leftMs = budget.leftMs;
       const waits = await deriveShortWaits(basis, basisProof, observedNs, replay);
-      const candidates = firstCandidates(basis, basisProof, pairs, waits);
+      const all = firstCandidates(basis, basisProof, pairs, waits);
+      const candidates = { ...all, prefixes: all.prefixes.filter(isLongEnough) };
       if (!isOfServer || onOriginal === undefined) return { ...candidates, leftMs, recorded: undefined };
       tracker.phase('recording the original run');
       const affordable = candidates.prefixes.filter(({ plan }) => plan.ops.length <= RECORDED_OPS_MAX);
@@ -162,7 +170,8 @@ export async function withShrunk<T>(
       return { ...candidates, leftMs, recorded };
     };
     const whole = request.recordsFirst && isOfServer ? await startFrom(original, proof) : undefined;
-    const isolated = await isolateFailingRounds(stored, original, replay, isSought);
+    const rounds = await isolateFailingRounds(stored, original, replay, isSought);
+    const isolated = rounds && isLongEnough(rounds.reproduction) ? rounds : undefined;
     if (isolated) {
       observer.note(`the failure recurs on a new cluster with only ${isolated.name}`);
       tracker.smaller(sizeText(sizeOf(isolated.reproduction, pairs)));
@@ -172,17 +181,16 @@ export async function withShrunk<T>(
       : (whole ?? (await startFrom(original, proof)));
     const session = { pool, budget, tracker, isOfServer, nemeses, original: recorded };
     const first = await pool.begin(
-      distinct([...(recorded ? recordedCandidates(recorded, pairs) : []), ...slices, ...prefixes]),
+      distinct([...(recorded ? recordedCandidates(recorded, pairs) : []), ...slices, ...prefixes]).filter(
+        isLongEnough,
+      ),
       isSought,
     );
     const { factor, shareMax } = RECORDING_RESERVE;
     const trialMs = (leftMs - budget.leftMs) / Math.max(1, pool.runs + Number(recorded !== undefined));
     const reserveMs = share < 1 ? Math.min(factor * trialMs, shareMax * budget.leftMs) : 0;
     const search = budget.less(Math.max(reserveMs, (1 - share) * leftMs));
-    // The checker of an outage waits for the recovery period by itself.
-    const mayRecover = proof.leads?.outage === undefined && (await mayBeLate(original, catalog));
-    const recoveryNs = mayRecover ? outlastedNs(original, proof.provenNs) : 0;
-    const isHurried = first !== null && (recoveryNs > 0 || hasShortWaits(first.reproduction, original));
+    const isHurried = first !== null && (recoveryNs > keptNs || hasShortWaits(first.reproduction, original));
     pool.continueUntil(search.part(isHurried ? SHORT_WAITS_SHARE : 1).signal());
     const trial = first?.trial ?? null;
     // A run with short waits is dropped if there is no time to confirm it with the full ones.
@@ -238,7 +246,8 @@ export async function withShrunk<T>(
       },
     };
     const searchLeftMs = budget.leftMs;
-    const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
+    const trials = keptNs > 0 ? patientTrials(pool, keptNs) : pool;
+    const shrunk = trial === null ? null : await shrink({ ...input, trials });
     // The first trial has an earlier deadline than the search, so it can be cut off while time is left.
     if (trial === null || (shrunk === null && pool.isOver)) {
       const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;

@@ -67,6 +67,10 @@ export function withRecovery(run: Reproduction, recoveryNs: number): Reproductio
   return { ...run, plan: { ...run.plan, ops: later, endNs: endNs + addedNs } };
 }
 
+export function keepsRecovery(run: Reproduction, recoveryNs: number): boolean {
+  return withRecovery(run, recoveryNs) === run;
+}
+
 /**
  * Whether the operation that a failing run seems to have lost is found once the run has time to recover.
  * The run may then lose another one, as the other side of a split brain does. False if the time is up.
@@ -93,7 +97,7 @@ export function patientTrials(trials: SearchTrials, recoveryNs: number): SearchT
     },
     async firstFailing(candidates): Promise<Failing | null> {
       const all = [...candidates];
-      const patient = all.filter((run) => withRecovery(run, recoveryNs) === run);
+      const patient = all.filter((run) => keepsRecovery(run, recoveryNs));
       const found = await trials.firstFailing(patient);
       return found && { ...found, index: all.indexOf(patient[found.index]!) };
     },

@@ -23,7 +23,7 @@ export class UnsettledLoss {
   }
 }
 
-function staleCountOf(results: readonly CheckResult[]): number {
+export function staleCountOf(results: readonly CheckResult[]): number {
   let count = 0;
   for (const result of results) {
     const types = new Set(result.anomalies.filter(hasTraits(TRAITS.stale)).map(({ type }) => type));
