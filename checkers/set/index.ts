@@ -75,14 +75,14 @@ function check(history: History, { realtime = true }: CheckContext, skipped: Ski
 }
 
 /** Where and when several lost adds were acknowledged, which often shows the node that lost them. */
-function extentOfLoss(history: History, adds: readonly number[]): string[] {
-  if (adds.length < 2) return [];
+function extentOfLoss(history: History, adds: readonly number[]): string | undefined {
+  if (adds.length < 2) return undefined;
   const ends = adds.map((add) => history.pairOf(add)).sort((a, b) => a - b);
   const [first, last] = [ends[0]!, ends.at(-1)!];
   const at = timesOf(history, [first, last]);
   const [node, ...others] = new Set(adds.map((add) => recipientOf(history, add)));
   const where = node === undefined || others.length > 0 ? '' : ` on ${node}`;
-  return [`The read lacks ${adds.length} elements, all added${where} from ${at(first)} to ${at(last)}.`];
+  return `it is one of ${adds.length} missing elements, all added${where} from ${at(first)} to ${at(last)}`;
 }
 
 /** A read, and the multiplicity of each element in it, by code. */
@@ -165,7 +165,7 @@ class FinalReads {
     readonly part: SetPart;
     readonly add: number;
     readonly read: number;
-    readonly extent: readonly string[];
+    readonly extent: string | undefined;
   }): Omit<Anomaly, 'type'> {
     const { part, add, read, extent } = loss;
     const history = this.#history;
@@ -181,15 +181,15 @@ class FinalReads {
         history.pairOf(each) > read &&
         part.readAt(history, each).some((value) => part.elements.code(value) === code),
     );
+    const mismatch = lacking(resultSubject(history, read), [element], resultSize(history, read));
     const dissent = rival === undefined ? '' : `; a concurrent read ${completed(rival)} still shows it`;
     return {
       message: `${keyPrefix(part.key)}the final read ${completed(read)} lacks element ${text}, which was added ${completed(add)}${dissent}`,
-      mismatch: lacking(resultSubject(history, read), [element], resultSize(history, read)),
+      mismatch: extent === undefined ? mismatch : { ...mismatch, reason: extent },
       steps: [
         `Operation ${add}, the add of ${text}, completed at ${at(done)}.`,
         `Operation ${read}, a read, began at ${at(read)}, and does not show ${text}.`,
         'Elements are never removed, and no successful read began later.',
-        ...extent,
       ],
       ops: inOrder([add, read]),
       ...(part.key === undefined ? {} : { key: part.key }),

@@ -22,7 +22,7 @@ describe('set', () => {
   ])('says where and when all lost elements were added, the last on %s', (node, where) => {
     const adds = [op('add', 1, 0, { node: 'n1' }), op('add', 2, 1000), op('add', 3, 2000, { node })];
     const [anomaly] = check([...adds, op('read', [2], 3000)]).anomalies;
-    expect(anomaly.steps.at(-1)).toMatch(`lacks 2 elements, all added${where} from 0.01 s to 2.0`);
+    expect(anomaly.mismatch.reason).toMatch(`2 missing elements, all added${where} from 0.01 s to 2.0`);
   });
 
   it('is valid when the final read contains every added element', () => {

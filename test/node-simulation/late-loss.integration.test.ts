@@ -30,7 +30,8 @@ it.each([
   const options = `--set lag=${lag} --schedule kill.yaml -t 3 -r 20 -c 1 --recovery 20 --recovery-rate 1`;
   expect((await user.run(`test target.yaml --on sim ${options} --seed 1 --no-report`)).exitCode).toBe(1);
   const run = realpathSync(path.join(user.dir, 'runs/latest'));
-  await user.run('shrink latest');
+  // A search that first cut the wait would have to start again.
+  expect((await user.run('shrink latest')).stderr).not.toContain('starts again');
   const { failure, plan } = JSON.parse(readFileSync(path.join(run, 'shrunk.json'), 'utf8'));
   expect(failure).toEqual({ checker: 'set', type: 'lost' });
   expect(plan.ops.at(-1).timeNs > 20e9).toBe(isKept);
