@@ -2,7 +2,6 @@
  * What a generator sees when it is asked for the next operation: the time, the free threads, a view of the
  * cluster, and randomness that depends only on the seed and the number of operations so far.
  */
-
 import type { ProtocolStep } from './faults/protocol-step.ts';
 import type { CallSite, SiteUse } from './faults/thread-stall.ts';
 import type { NodeId } from './node.ts';

@@ -1,5 +1,4 @@
 /** Merges the shards of a suite into the outcome that one machine would have reached. */
-
 import { existsSync } from 'node:fs';
 import { BadInputError } from '../core/errors.ts';
 import { SUITE_FILES } from '../core/runs-layout.ts';

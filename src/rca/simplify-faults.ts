@@ -1,5 +1,4 @@
 /** Candidates in which one fault hits fewer nodes, cuts fewer links, is weaker, or replaces another. */
-
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { ThreadStall } from '../core/faults/thread-stall.ts';
 import type { PlanOp } from '../core/plan.ts';

@@ -67,7 +67,7 @@ export class RecoveryWait {
     const control = {
       mayBeginRound: (round: ScenarioRound) =>
         this.#unguarded(() => options.mayBeginRound?.(round) !== false),
-      hasFailed: () => this.#unguarded(() => this.#hasFinalAnomaly()),
+      hasFailed: () => this.#unguarded(() => this.#check('hasFinalAnomaly')),
     };
     this.rounds = hasRounds(system) ? new RoundSequence(system, control) : undefined;
   }
@@ -87,14 +87,14 @@ export class RecoveryWait {
 
   skipsRecovery(): boolean {
     if (!this.#endsAtFailure) return false;
-    this.#hasFailedUnderFaults ??= this.#isDecided();
+    this.#hasFailedUnderFaults ??= this.#check('isDecided');
     return this.#hasFailedUnderFaults;
   }
 
   /** The final reads of a system that is down would only wait for their own limit, which may be minutes. */
   skipsFinalReads(): boolean {
     if (!this.#endsAtFailure) return false;
-    this.#hasFailedEarly ??= this.#hasFailedUnderFaults || this.#isDecided() || this.#staysDown();
+    this.#hasFailedEarly ??= this.#hasFailedUnderFaults || this.#check('isDecided') || this.#staysDown();
     return this.#hasFailedEarly;
   }
 
@@ -125,18 +125,12 @@ export class RecoveryWait {
     return time.unguarded ? time.unguarded(work) : work();
   }
 
-  #hasFinalAnomaly(): boolean {
+  /** Asks the extension about the run so far, as if its final reads were skipped. */
+  #check(question: 'hasFinalAnomaly' | 'isDecided'): boolean {
     const unread = this.#runWithoutReads();
-    const hasAnomaly = unread !== undefined && this.#extension!.hasFinalAnomaly(unread);
+    const answer = unread !== undefined && this.#extension![question](unread);
     this.#announceAnomaly();
-    return hasAnomaly;
-  }
-
-  #isDecided(): boolean {
-    const unread = this.#runWithoutReads();
-    const isDecided = unread !== undefined && this.#extension!.isDecided(unread);
-    this.#announceAnomaly();
-    return isDecided;
+    return answer;
   }
 
   /** The rest of a real run may take minutes, so the user gets the first anomaly when a check finds it. */

@@ -2,7 +2,6 @@
  * Maps a URL to a reply: a page as HTML or JSON, a file of a run, or a run as an archive. Files of a run are
  * untrusted, so browsers get them in a sandbox, where a report can run its own script but reach nothing else.
  */
-
 import { createReadStream, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Readable } from 'node:stream';

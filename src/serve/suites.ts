@@ -1,5 +1,4 @@
 /** Summarizes suite runs. */
-
 import path from 'node:path';
 import * as v from 'valibot';
 import { SUITE_FILES } from '../core/runs-layout.ts';

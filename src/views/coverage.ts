@@ -1,5 +1,4 @@
 /** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
-
 import type { FileCoverage } from '../core/code-coverage.ts';
 import type { DamagedFile } from '../core/faults/corruption/damaged-files.ts';
 import type { SiteUse } from '../core/faults/thread-stall.ts';

@@ -1,5 +1,4 @@
 /** `faultline open`: shows the report of a stored run in the browser. */
-
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';

@@ -37,7 +37,7 @@ export async function feed(dialogue: Dialogue): Promise<void> {
   const boundary = check.latest;
   await check.write([3]);
   await check.read();
-  await check.watch({ from: 0 }, PATHS);
+  await check.watch({ from: 0 });
   await check.progress();
   await check.watch({ from: boundary }, START);
   await check.watch({ from: 0, key: 1 }, 'check "oneKey"');
@@ -116,7 +116,8 @@ class FeedCheck {
     );
   }
 
-  async watch(request: { readonly from: number; readonly key?: number }, hint: string): Promise<void> {
+  /** Without a `hint`, the advice depends on which changes are missing. */
+  async watch(request: { readonly from: number; readonly key?: number }, hint?: string): Promise<void> {
     await this.#untilFitting(request, (watched) => this.#mismatch(request, watched, hint));
   }
 
@@ -142,7 +143,8 @@ class FeedCheck {
     await this.watch({ from: compacted }, boundary);
   }
 
-  #mismatch(request: { from: number; key?: number }, watched: Watched, hint: string): string | undefined {
+  #mismatch(request: { from: number; key?: number }, watched: Watched, given?: string): string | undefined {
+    const hint = given ?? PATHS;
     const { from, key } = request;
     const { events, next, compacted, last } = watched;
     const wanted = this.#changes.filter((each) => each[0] >= from && (key ?? each[1]) === each[1]);
@@ -154,7 +156,7 @@ class FeedCheck {
     const isEarly = next > from && events.length === 0 && this.#hasProgress();
     const advice = isEarly
       ? '"progress.when" must not match the message that only confirms a watch'
-      : ((hint === PATHS ? likeliestMistake(events, wanted) : undefined) ?? hint);
+      : (given ?? likeliestMistake(events, wanted) ?? PATHS);
     const changes = `${JSON.stringify(events)}, and not ${sortedText(wanted)} (${TRIPLES})`;
     return `${subject} returned the changes ${changes}; ${advice}`;
   }

@@ -1,5 +1,4 @@
 /** Membership changes of a declared cluster, on any deployment. */
-
 import type { Client } from '../../core/client.ts';
 import type { Effect, MemberFaults, NodeHealth } from '../../core/cluster.ts';
 import { messageOf } from '../../core/errors.ts';

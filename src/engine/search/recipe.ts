@@ -1,5 +1,4 @@
 /** What a recipe is. `recipes.ts` has the table. */
-
 import type { Capability } from '../../core/cluster.ts';
 import type { DeclaredOperations, Nemesis } from '../../core/faults/nemesis.ts';
 import type { SiteUse } from '../../core/faults/thread-stall.ts';

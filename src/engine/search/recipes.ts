@@ -5,7 +5,6 @@
  * long they last. Dense faults hide each other: no request reaches its last step, and an indeterminate write
  * explains any read. Most recipes therefore have only related kinds of faults.
  */
-
 import { BURST } from '../../core/burst.ts';
 import { HOLD_S_MAX } from '../../run/held-fault.ts';
 import { OPERATOR_RECIPES } from './operator-recipes.ts';

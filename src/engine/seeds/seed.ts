@@ -338,7 +338,7 @@ export function seedResultOf(
   const { results, bootEvents } = outcome;
   const scenario = withRoundsOf(given, outcome.scenario);
   const rounds = roundResults(outcome);
-  // A recipe aims its faults blindly. Their nemesis has had an effect elsewhere, or else it is idle too.
+  // A line of a recipe's schedule may miss its aim. A nemesis without any effect has a reason of its own.
   const { causes, reasons } = reasoned(
     afterReplay(outcome, replayed).causes.filter(({ code }) => warnsOfSchedule || code !== 'missed-aim'),
   );

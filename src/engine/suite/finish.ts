@@ -1,5 +1,4 @@
 /** Computes the outcome of a suite from its directory, and writes it with its page and issue texts. */
-
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FaultlineError, messageOf } from '../../core/errors.ts';

@@ -1,5 +1,4 @@
 /** After all seeds have run, gives each cell that is not valid its own stored run, and names its failures. */
-
 import { hash } from 'node:crypto';
 import { asFailure } from '../../core/reproduction.ts';
 import { SUITE_FILES } from '../../core/runs-layout.ts';

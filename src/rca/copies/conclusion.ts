@@ -1,5 +1,4 @@
 /** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
-
 import type { Cause } from '../../views/report.ts';
 import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';

@@ -1,5 +1,4 @@
 /** Turns the actions of a run into the steps that `explain` shows. */
-
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import { isClientErrorLine } from '../../core/harness-lines.ts';
 import { type History, NONE } from '../../core/history/history.ts';

@@ -1,5 +1,4 @@
 /** Runs unmodified Linux programs on the simulated kernel. See docs/reference/native-simulation.md. */
-
 import { getSystemErrorName } from 'node:util';
 import type { FunctionWatch } from '../../core/function-watch.ts';
 import { attempt, Errno } from '../../sim/kernel/errno.ts';

@@ -1,5 +1,4 @@
 /** The console output of `explain` and `shrink`: the conclusion, its evidence, and what to do next. */
-
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { startsOfBursts } from '../../core/log-bursts.ts';
 import { withKnownCauseFirst } from '../../views/best-cause.ts';

@@ -1,5 +1,4 @@
 /** Relates the faults of a run to the crashes and the failed calls that they brought about. */
-
 import { type FaultKind, faultTraits, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/faults.ts';
 import { hitsOf, isStepFault, type StepHit } from '../../../core/faults/protocol-step.ts';

@@ -1,5 +1,4 @@
 /** Each kind of fault in plain words, with its victims and its size. */
-
 import { type FaultKind, faultTraits } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/fault-record.ts';
 import { preventedCallText } from '../../steps/file-steps.ts';

@@ -1,5 +1,4 @@
 /** What the native programs of a world share beyond one incarnation of a node. */
-
 import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { Machine } from '../../../sim/process.ts';
 import type { Segment } from './address-space.ts';
