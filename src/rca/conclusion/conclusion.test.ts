@@ -557,7 +557,7 @@ it('quotes a rare log line, but none of a kind that preceded the fault', () => {
     line('n2', 800, 'truncated {"to":5}'),
   ];
   expect(conclusionText(staleRead([kill(500)], { logs }))).toContain(
-    'n2 logged "truncated: to 5" at 0.800 s',
+    'At 0.800 s, n2 logged "truncated: to 5" (this log line may be unrelated)',
   );
 });
 

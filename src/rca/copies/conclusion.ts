@@ -127,7 +127,7 @@ function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
   const readMs = finding.trail.differences.msAt(finding.at);
   const fault = input.faults.findLast(({ atMs, nodes }) => atMs < readMs && nodes.includes(finding.node));
   const line = fault && novelLogLine(input, { sinceMs: fault.atMs, nodes: [finding.node] });
-  return line === undefined ? [] : [`${logClause(line)} at ${moment(line.timeNs / 1e6)}`];
+  return line === undefined ? [] : [logClause(line)];
 }
 
 function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {

@@ -55,7 +55,7 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
         clipped(messageText(fact.violation), VIOLATION_CHARS_MAX)
       );
     case 'log':
-      return `${logClause(fact.line)} ${when}`;
+      return logClause(fact.line, when);
   }
 }
 

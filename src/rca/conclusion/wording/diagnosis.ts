@@ -106,7 +106,7 @@ function headline({ stage, defect, name, executions }: Diagnosis): string {
 export function diagnosisSentences(diagnosis: Diagnosis): string[] {
   const [first, rest] = narration(diagnosis);
   const { logLine } = diagnosis;
-  const logged = logLine && `at ${moment(logLine.timeNs / 1e6)}, ${logClause(logLine)}`;
+  const logged = logLine && logClause(logLine);
   const second = [
     rest,
     uncitedText(diagnosis),

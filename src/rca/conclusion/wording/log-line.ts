@@ -2,12 +2,14 @@
 import type { LogLine } from '../../../core/log-line.ts';
 import { unroundedJson } from '../../../core/unrounded-json.ts';
 import { fieldsOf } from '../facts.ts';
-import { quotation } from './phrases.ts';
+import { moment, quotation } from './phrases.ts';
 
 const COLOUR_CODES = /\p{Cc}\[[\d;]*m/gu;
 
-export function logClause({ node, text }: LogLine): string {
-  return `${node} logged ${quotation(logText(text.replace(COLOUR_CODES, ''))).replace(/\."$/, '"')}`;
+/** A line is chosen by when and where it was logged, and no experiment relates it to the failure. */
+export function logClause({ node, text, timeNs }: LogLine, when = `at ${moment(timeNs / 1e6)}`): string {
+  const quoted = quotation(logText(text.replace(COLOUR_CODES, ''))).replace(/\."$/, '"');
+  return `${when}, ${node} logged ${quoted} (this log line may be unrelated)`;
 }
 
 /** A structured line becomes its name and its scalar fields: `truncated: from 7, to 5`. */
