@@ -39,6 +39,7 @@ export function asUnreadable(anomaly: Anomaly, outage: Outage, liveness: Livenes
   const error = liveness.commonestError(failed);
   return {
     ...anomaly,
+    headline: 'Acknowledged data cannot be read',
     message:
       `every read of ${names} failed from ${since} on, with no fault active, ` +
       `although ${keys.length === 1 ? 'its' : 'their'} writes had been acknowledged and other keys were readable`,

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Anomaly, type CheckResult, type History, hasLostWitness } from '../../src/index.ts';
-import { detailHeadline, typeHeadline } from './headlines.ts';
+import { typeHeadline } from './headlines.ts';
 import type { Picture } from './picture.ts';
 import type { Scene } from './swimlanes/scene.ts';
 
@@ -56,11 +56,15 @@ export async function loadViews(): Promise<Explain> {
   );
   const modules = files.map((file) => import(/* @vite-ignore */ new URL(file, directory).href));
   const views = (await Promise.all(modules)).map((module) => module.default as AnomalyView);
-  return (evidence) =>
-    viewFor(views, evidence)?.explain(evidence) ?? {
-      headline: detailHeadline(evidence.anomaly) ?? typeHeadline(evidence.anomaly.type),
+  return (evidence) => {
+    const { headline, type } = evidence.anomaly;
+    const explanation = viewFor(views, evidence)?.explain(evidence);
+    return {
       pictures: [],
+      ...explanation,
+      headline: headline ?? explanation?.headline ?? typeHeadline(type),
     };
+  };
 }
 
 function viewFor(

@@ -1,5 +1,4 @@
 /** The headlines of anomalies whose view, if they have one, knows nothing more specific. */
-import type { Anomaly } from '../../src/index.ts';
 import { capitalised } from './format.ts';
 
 /** Type names are stored in runs and cannot change; these would not be understood as they are. */
@@ -61,11 +60,4 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
 /** By default the type in words: `Lost job`. */
 export function typeHeadline(type: string): string {
   return HEADLINES.get(type) ?? capitalised(type.replaceAll('-', ' '));
-}
-
-/** The headline of an anomaly whose details say more than its type, which has to stay as it is. */
-export function detailHeadline({ detail }: Anomaly): string | undefined {
-  const { unreadableKeys, otherNode } = (detail ?? {}) as Record<string, unknown>;
-  if (unreadableKeys !== undefined) return 'Acknowledged data cannot be read';
-  return otherNode === undefined ? undefined : 'An acknowledged element is missing on a replica';
 }

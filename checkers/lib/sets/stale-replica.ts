@@ -38,6 +38,7 @@ export class OtherReplicas {
     const { node, clause, step } = holder === undefined ? unreadDoubt(primary!) : this.#heldDoubt(holder);
     return {
       ...loss,
+      headline: 'An acknowledged element is missing on a replica',
       message: `${loss.message}; ${clause}`,
       ...(holder !== undefined && { mismatch: { ...loss.mismatch!, ops: [holder] } }),
       steps: [...(loss.steps ?? []), step],

@@ -2,7 +2,7 @@
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView, Evidence } from '../explained.ts';
 import { plural, valueText } from '../format.ts';
-import { detailHeadline, typeHeadline } from '../headlines.ts';
+import { typeHeadline } from '../headlines.ts';
 import {
   isSame,
   lastCompleted,
@@ -39,7 +39,7 @@ const view: AnomalyView = {
     const { anomaly, history } = evidence;
     const own = subjectsOf(anomaly, history);
     return {
-      headline: detailHeadline(anomaly) ?? HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type),
+      headline: HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type),
       scene: own.length === 1 ? sceneOf(anomaly, history, own[0]!.element) : orderScene(anomaly, history),
       pictures: own.length === 0 ? [] : [elementTable(evidence)],
       summaries: listSummaries(history, anomaly.ops, own.length === 1 ? own[0] : undefined),

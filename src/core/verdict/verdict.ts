@@ -71,6 +71,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly type: string;
   /** One sentence that states the contradiction, with the values. */
   readonly message: string;
+  /** The report's title for the anomaly, if the checker knows more than `type` says. */
+  readonly headline?: string;
   /** What was expected and what was observed. Without it, the outputs show only the message. */
   readonly mismatch?: Mismatch;
   /** If many anomalies share this one's pattern, a sentence on how far they reach. `explain` repeats it. */
