@@ -48,7 +48,7 @@ export const explain: CommandSpec = {
   groups: { 'Explain:': RERUN_OPTIONS, 'General:': GENERAL_OPTIONS },
   epilogue: `Examples:
   faultline explain latest
-      what happened, in three sentences, and then which faults the failure needs
+      what happened, in a few sentences, and then which faults the failure needs
 
 In the simulator, each counterfactual is rerun with the same prefix and different latencies.
 A real run is explained in the simulator if its failure occurs there too; otherwise it is rerun

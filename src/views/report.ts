@@ -49,7 +49,7 @@ export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
 
 /** What `explain` found. */
 export interface Cause {
-  /** What happened, in at most three sentences. Missing in runs of older releases. */
+  /** What happened. The last sentence says what the clients saw. Missing in runs of older releases. */
   readonly conclusion?: readonly string[];
   /**
    * For a service: the stage at which the failure began, and how that stage went wrong. See

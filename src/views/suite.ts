@@ -119,7 +119,7 @@ export interface SuiteFailure {
   readonly assertion?: string;
   /** The headline of its report. Omitted, like `conclusion`, if its run was not investigated. */
   readonly headline?: string;
-  /** At most three sentences that tell what happened in the shrunk run, or else in the first run. */
+  /** The sentences that tell what happened in the shrunk run, or else in the first run. */
   readonly conclusion?: readonly string[];
   /** A digest of the diagnosis of its shrunk run, without the faults. Omitted if there is no diagnosis. */
   readonly mechanism?: string;

@@ -1,5 +1,5 @@
 /**
- * The conclusion of a failure: at most three sentences that tell what happened, in time order. They state
+ * The conclusion of a failure: a few sentences that tell what happened, in time order. They state
  * only what the run recorded and what experiments confirmed.
  */
 
