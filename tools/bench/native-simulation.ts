@@ -1,4 +1,7 @@
-/** Redis, PostgreSQL and etcd in the simulator. `SERVERS=redis,etcd` selects some. */
+/**
+ * Redis, PostgreSQL and etcd in the simulator. `SERVERS=redis,etcd` selects some, in that order. The first
+ * also pays for the JIT compilation of the simulator.
+ */
 import { withPostgres } from '../../src/roles/postgres.ts';
 import type { Bench, Row } from './main.ts';
 import { Cluster } from './native-simulation/cluster.ts';

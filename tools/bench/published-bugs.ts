@@ -2,6 +2,11 @@
  * Published bugs in third-party libraries and servers: whether they are in the installed version, whether a
  * default soak finds them, and whether their fixes pass. Linux only. docs/reference/benchmarks.md describes
  * the method.
+ *
+ * `FAULTLINE_ONLY` is `baseline` or `current`, to search with only one of two builds. `FAULTLINE_SEEDS` is
+ * the number of seeds in the part `fixed`. For the part `transfer`, `FAULTLINE_ON` is the deployment,
+ * `FAULTLINE_REAL_RUNS` the number of runs, and `FAULTLINE_SHRUNK` a directory with the shrunk runs, each at
+ * `CASE/latest`.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';

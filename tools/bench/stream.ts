@@ -24,6 +24,7 @@ const STEADY = { perS: 100_000, inFlightMax: 1, seconds: 4 };
 /** Events between two checkpoints within one process. */
 const BETWEEN = 200_000;
 const MANY_KEYS = 1_000_000;
+/** The memory budget of the large state. */
 const BUDGET_MB = Number(process.env.BENCH_BUDGET_MB ?? 32);
 const VALUE_BYTES = 1000;
 const CHANGED_KEYS = 999;

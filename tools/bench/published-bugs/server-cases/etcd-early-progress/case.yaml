@@ -5,4 +5,5 @@ affected: { registry: debian, packages: [etcd-server, etcd-client], version: 3.4
 signature:
   types: [lost-event]
   # The skipped change is a write, and the watch has received a requested notice, whose watch_id is -1.
+  # etcd's loss of events on a starved stream could match too.
   matches: '"f":"write".*watch_id\W+-1'
