@@ -292,5 +292,5 @@ it('tells how to install the Kubernetes client when the operator needs it', asyn
   const operator = 'node_modules/faultline/dist/targets/operator/kubernetes/operator-process.js';
   const { exitCode, stderr } = await inProject(process.execPath, [operator, '--backups', 'backups']);
   expect(exitCode).toBe(1);
-  expect(stderr).toMatch(/^[^\n]*npm install @kubernetes\/client-node@1$/);
+  expect(stderr).toMatch(/^[^\n]*npm install @kubernetes\/client-node$/);
 });

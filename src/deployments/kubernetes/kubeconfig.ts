@@ -51,7 +51,7 @@ async function loadLibrary(): Promise<typeof Library> {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'ERR_MODULE_NOT_FOUND' || !messageOf(error).includes(PACKAGE)) throw error;
-    const message = `the deployment "kubernetes" needs the Kubernetes client library: npm install ${PACKAGE}@1`;
+    const message = `the deployment "kubernetes" needs the Kubernetes client library: npm install ${PACKAGE}`;
     throw new BadInputError('missing-package', message, error);
   }
 }

@@ -10,7 +10,7 @@ export async function loadApi(): Promise<typeof import('./api.ts')> {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'ERR_MODULE_NOT_FOUND' || !messageOf(error).includes(CLIENT)) throw error;
-    const message = `a real Kubernetes cluster needs its client library: npm install ${CLIENT}@1`;
+    const message = `a real Kubernetes cluster needs its client library: npm install ${CLIENT}`;
     throw new BadInputError('missing-package', message, error);
   }
 }
