@@ -33,7 +33,11 @@ export interface ResponseMapping {
   readonly decode?: 'base64';
   /** A regular expression whose first group is the value in a text. */
   readonly pattern?: string;
-  /** Paths in the response, by the name under which later steps can use their values or a part of them. */
+  /**
+   * Paths in the response, by the name under which later steps can use their values or a part of them. A
+   * `pattern` without `from` searches the whole body. If the step gives no result, the step's own `pattern`
+   * applies to each path.
+   */
   readonly save?: Readonly<Record<string, string | { readonly from?: string; readonly pattern: string }>>;
   /** The path of the next page's cursor, which the request then gets as `{next}`. */
   readonly next?: string;
@@ -211,6 +215,7 @@ export interface MessageStep extends Pick<ResponseMapping, 'result' | 'decode' |
 
 /** A queue as an MQTT topic with one persistent subscriber. */
 export interface MqttDescription extends Endpoint {
+  /** Default: `faultline`. */
   readonly topic?: string;
   /** Default: 1. */
   readonly qos?: 1 | 2;
@@ -220,11 +225,13 @@ export interface MqttDescription extends Endpoint {
 
 /** A queue of an AMQP 0-9-1 broker, with publisher confirms and acknowledgements. */
 export interface AmqpDescription extends Endpoint, Pick<MqttDescription, 'enqueue' | 'dequeue'> {
+  /** Default: `/`. */
   readonly vhost?: string;
+  /** Default: `faultline`. */
   readonly queue?: string;
   /** Default: the exchange that routes by the name of the queue. */
   readonly exchange?: string;
-  /** The queue's arguments, or `false` if the system declares its queues itself. */
+  /** The queue's arguments, such as `x-queue-type`, or `false` if the system declares its queues itself. */
   readonly declare?: false | Fields;
   /** Default: true. */
   readonly persistent?: boolean;

@@ -19,23 +19,32 @@ export type RecordView = Readonly<Record<string, string | false>>;
  */
 export interface ResourceDescription<Step> {
   readonly example: ExampleRecord;
-  /** The path of the id in a record. */
+  /**
+   * The path of the id in a record. Default: `id`. A create may instead have
+   * `save: { id: 'header:location' }`. A link, or a name such as `notes/7`, stands for its last segment.
+   */
   readonly id?: string;
   /** The paths in `example`, and in a record that was read, of the fields that hold marks. */
   readonly fields?: readonly string[];
-  /** The fields that an operation does not show at their own paths. */
+  /**
+   * The fields that an operation does not show at their own paths, as in
+   * `{ list: { title: 'heading', text: false } }`.
+   */
   readonly views?: Readonly<Partial<Record<ViewedOperation, RecordView>>>;
   /** Those of `fields` that an update cannot change. */
   readonly immutable?: readonly string[];
   /** Those of `fields` in which no two records may have the same value. */
   readonly unique?: readonly string[];
-  /** The header in which a create carries its idempotency key. */
+  /** The header in which a create carries its idempotency key. The workload then repeats some creates. */
   readonly idempotencyKey?: string;
   /** A record that has these fields counts as deleted. The value `'*'` matches any value but null. */
   readonly deleted?: ExampleRecord;
   /** An update of a missing record creates that record. */
   readonly upsert?: boolean;
-  /** The number of records that a list is known to return in full. A longer list may be cut. */
+  /**
+   * The number of records that a list is known to return in full. A list that has reached this length proves
+   * that a record is absent only if another list of the run was longer.
+   */
   readonly listLimit?: number;
   /**
    * How the application's own responses with the status 404 or 410 look: a media type, a colon, and the words

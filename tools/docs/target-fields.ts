@@ -133,7 +133,7 @@ const BY_NAME: Descriptions = {
   dequeue: 'How a value is taken from the queue',
   acquire: 'The steps that take the lock {key}, and return its fencing token',
   release: 'The steps that free the lock {key} if it has the token {token}',
-  effect: 'The steps that succeed only while the lock {key} has the token {token}',
+  effect: 'The steps that use the resource of the lock {key}, unless it has accepted a token above {token}',
   submit: 'The steps that perform the request {value} exactly once',
   effects: 'The steps that list the values that have taken effect',
   append: 'The steps that append {value} to the list at {key}',
