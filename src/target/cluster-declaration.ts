@@ -13,7 +13,10 @@ export interface StepConditions {
   readonly contains?: string;
   /** A regular expression. Its named groups become placeholders of the later steps. */
   readonly matches?: string;
-  /** A condition as in a client description. The output of a command counts as a body. */
+  /**
+   * A condition as in a client description. The output of a command counts as a body, and its exit code as a
+   * status.
+   */
   readonly expect?: ResponseCondition;
 }
 
@@ -54,11 +57,17 @@ export interface ClusterDeclaration {
   readonly members?: readonly string[];
   /** Asks each member whether it leads. */
   readonly leader?: RequestStep | CommandStep | LeaderLog;
-  /** Clients send each operation to a node that claims to lead, instead of their own node. */
+  /**
+   * Clients send each operation to a node that claims to lead, instead of their own node. While no node
+   * leads, a client stays where it is.
+   */
   readonly followLeader?: boolean;
   /** Initializes the cluster, once, at its first member. The other members then `join`, if that is given. */
   readonly init?: ClusterSteps;
-  /** Holds if a node is a member. It shows whether a change took effect, also if its response was lost. */
+  /**
+   * Shows whether a change took effect, also if its response was lost. A node is a member if the condition
+   * holds, and is not a member if the step succeeds without meeting it. A step that fails proves neither.
+   */
   readonly isMember?: ClusterSteps;
   /** Removes a member. Enables the `membership` nemesis. */
   readonly leave?: ClusterSteps;

@@ -209,7 +209,7 @@ export interface ServerTarget<Description extends ClientDescription = never>
    * opt-in, because released programs take any client that is not a function for a program.
    */
   readonly clients: Readonly<Record<string, ServerClient | Description>>;
-  /** The target's own workloads. */
+  /** The target's own workloads. Each takes precedence over a bundled workload of the same name. */
   readonly workloads?: readonly Workload[];
   /**
    * Maps the `code` of an error that a client throws to an operation error. A definite one is recorded as

@@ -82,7 +82,7 @@ export interface TargetDescription
   readonly settings?: Readonly<Record<string, string | number | SettingDescription>>;
   readonly survivesLostDisks?: boolean;
   readonly privateRoot?: boolean;
-  /** The user's files and directories that the writes of the check of the client may change on `local`. */
+  /** The user's files and directories that a run may change, relative to `{dir}`. */
   readonly mayChange?: readonly string[];
   /** The command of the team's existing tests, which are the load of the workload `test-commands`. */
   readonly tests?: Words;
