@@ -10,6 +10,8 @@ RUN chmod +x /opt/antithesis/test/v1/*/*
 USER node
 
 # Debian's Redis, so that the example needs only one base image. The official redis image works too.
+# If builds on your engine have no network (dockerd --bridge none), first fill the cache with:
+#   docker build --network host --target redis .
 FROM node:26-bookworm-slim AS redis
 RUN apt-get update \
  && apt-get install -y --no-install-recommends redis-server \

@@ -45,11 +45,11 @@ export class RequestMetrics<M> implements MessageObserver<M> {
     return [
       this.#latencies.metric(
         'faultline_request_duration_seconds',
-        "time from a client's request to its response",
+        "time from the arrival of a client's request to its response, including the wait of a long poll",
       ),
       {
         name: 'faultline_request_errors_total',
-        help: 'responses to clients that report an error',
+        help: 'responses that reject a request, name another leader, or leave the outcome unknown',
         type: 'counter',
         samples: [{ value: this.#errorCount }],
       },

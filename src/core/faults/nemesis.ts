@@ -90,6 +90,7 @@ export interface Nemesis {
   readonly summary: string;
   /** The only bundled target that it serves. `faultline list` shows it under that target. */
   readonly bundledFor?: string;
+  /** The capabilities that it uses. A deployment that lacks one rejects the run before it starts. */
   readonly needs: readonly Capability[];
   /** Further capabilities that it uses where the deployment has them. */
   readonly uses?: readonly Capability[];
