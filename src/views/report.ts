@@ -52,7 +52,7 @@ export interface Cause {
   /** What happened. The last sentence says what the clients saw. Missing in runs of older releases. */
   readonly conclusion?: readonly string[];
   /**
-   * For a service: the stage at which the failure began, and how that stage went wrong. See
+   * The stage at which the failure began, and how that stage went wrong. See
    * docs/reference/conclusions.md#causes-of-a-service.
    */
   readonly diagnosis?: { readonly stage: string; readonly defect: string };
