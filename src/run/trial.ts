@@ -52,15 +52,15 @@ export function earliestProof(
   { results, history, faults }: Pick<RunOutcome, 'results' | 'history' | 'faults'>,
   isOfServers: boolean,
 ): Omit<Trial, 'traceHash'> {
-  const anomaly = anomaliesLike(failure, results).toSorted(
-    (a, b) => provenNs(history, a) - provenNs(history, b),
-  )[0];
+  const endNs = history.length === 0 ? (plan.endNs ?? 0) : history.timeNsAt(history.length - 1);
+  const timeOf = (anomaly: Anomaly): number => provenNs(history, anomaly) ?? endNs;
+  const anomaly = anomaliesLike(failure, results).toSorted((a, b) => timeOf(a) - timeOf(b))[0];
   if (anomaly === undefined) return { fails: false, provenNs: 0, witness: [] };
   return {
     fails: true,
-    provenNs: provenNs(history, anomaly),
+    provenNs: timeOf(anomaly),
     witness: planIndicesOf(history, anomaly),
-    ...stepFaultsField(history, faults, anomaly, provenNs(history, anomaly)),
+    ...stepFaultsField(history, faults, anomaly, timeOf(anomaly)),
     ...(isOfServers && { leads: findLeads({ scenario, plan, history, faults }, anomaly) }),
     ...exitField(anomaly),
   };
@@ -87,17 +87,14 @@ export function anomaliesLike(failure: Failure, results: readonly CheckResult[])
     .filter((anomaly) => isSameFailure(failure, { ...anomaly, checker: failure.checker }));
 }
 
-/**
- * When the last operation of the witness completed; the end of the run if it has neither operations nor a
- * time.
- */
-function provenNs(history: History, { ops, atNs }: Anomaly): number {
+/** When the last operation of the witness completed. Undefined if it has neither operations nor a time. */
+function provenNs(history: History, { ops, atNs }: Anomaly): number | undefined {
   if (atNs !== undefined) return atNs;
   const ends = ops.map((invocation) => {
     const completion = history.pairOf(invocation);
     return history.timeNsAt(completion === NONE ? history.length - 1 : completion);
   });
-  return ends.length === 0 ? history.timeNsAt(history.length - 1) : Math.max(...ends);
+  return ends.length === 0 ? undefined : Math.max(...ends);
 }
 
 /** The indices of the witness among all invocations, which are its indices in the plan. */
