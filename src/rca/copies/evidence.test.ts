@@ -53,3 +53,22 @@ it('takes a response for the acknowledgement although the client has not read it
   const { response } = new Trail(new Differences(run, run), transfersOf(actions), ['n1']).exchangeOf(0);
   expect(String(actions[response.sent].data)).toBe('ok\r\n');
 });
+
+it('does not take a client for a service because the server has greeted it first', () => {
+  const send = (node, text) => ({ kind: 'send', node, isOpener: node === 'c0', data: Buffer.from(text) });
+  const receive = (node, bytes) => ({ kind: 'receive', node, isOpener: node === 'c0', bytes });
+  const greeted = (value) => ({
+    history: recorded(value, 'n2').history,
+    actions: [
+      { kind: 'history' },
+      { kind: 'connect', node: 'c0', peer: 'n1' },
+      ...[send('n1', 'hi'), receive('c0', 2)],
+      ...[send('c0', `write ${value}`), receive('n1', 7), send('n1', `ok ${value}`), receive('c0', 4)],
+      { kind: 'history' },
+      { kind: 'log', node: 'n1' },
+    ].map((action, timeNs) => ({ ...action, timeNs, connection: 1, operation: 0 })),
+  });
+  const run = greeted(1);
+  const trail = new Trail(new Differences(run, greeted(2)), transfersOf(run.actions), ['n1']);
+  expect(evidenceOf({ op: 0, symptom: 'missing' }, trail).exposure.response).toMatchObject({ to: 'c0' });
+});

@@ -32,11 +32,8 @@ export function evidenceOf(suspect: Suspect, trail: Trail): Evidence | undefined
 }
 
 /** A service that a node calls, such as Maelstrom's `lin-kv`, may keep a copy that the trail lacks. */
-function hasLeftNodes({ nodes, carriers, transfers }: Trail): boolean {
-  const channels = new Set(carriers.flatMap(({ to, channel }) => (nodes.includes(to) ? [] : channel)));
-  return [...channels].some((each) =>
-    nodes.includes(transfers.find(({ channel }) => channel === each)!.from),
-  );
+function hasLeftNodes({ nodes, carriers }: Trail): boolean {
+  return carriers.some(({ to, opener }) => !nodes.includes(to) && nodes.includes(opener));
 }
 
 /** The moment up to which the two runs must take the same actions. */

@@ -9,6 +9,8 @@ export interface Transfer {
   readonly to: string;
   /** The connection, or on `Env` the two machines. A request and its response have the same channel. */
   readonly channel: string;
+  /** The machine that opened the connection, or on `Env` the one that sent the channel's first message. */
+  readonly opener: string;
   readonly sent: number;
   /** When the recipient's program read the first and the last byte, or `NEVER`. */
   firstRead: number;
@@ -26,8 +28,12 @@ export function transfersOf(actions: readonly ProgramAction[]): Transfer[] {
   const transfers: Transfer[] = [];
   const envelopes = new Map<number, Transfer>();
   const directions = new Map<string, Unread>();
-  const add = (from: string, to: string, channel: string, sent: number): Transfer =>
-    transfers[transfers.push({ from, to, channel, sent, firstRead: NEVER, received: NEVER }) - 1]!;
+  const openers = new Map<string, string>();
+  const add = (from: string, to: string, channel: string, sent: number): Transfer => {
+    const opener = openers.getOrInsert(channel, from);
+    transfers.push({ from, to, channel, opener, sent, firstRead: NEVER, received: NEVER });
+    return transfers.at(-1)!;
+  };
   for (const [at, action] of actions.entries()) {
     const { kind, node } = action;
     if (kind === 'message')
@@ -37,6 +43,8 @@ export function transfersOf(actions: readonly ProgramAction[]): Transfer[] {
       // The network may deliver a message twice.
       if (transfer?.received === NEVER) Object.assign(transfer, { firstRead: at, received: at });
     } else if (kind === 'connect' || kind === 'datagram') {
+      // The opener need not send first, because some servers begin with a greeting.
+      openers.getOrInsert(String(action.connection), node);
       directions.set(`${action.connection} true`, { transfers: [], to: action.peer });
       directions.set(`${action.connection} false`, { transfers: [], to: node });
     }
