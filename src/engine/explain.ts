@@ -237,7 +237,9 @@ class Investigation {
     const replay = this.#replay;
     const isMeasured = explanation !== NOT_MEASURED;
     const own = await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal);
-    const originalConclusion = replay.followed && lostCopiesCause(replay.followed.cause, own, replay.faults);
+    const { followed, faults } = replay;
+    const originalConclusion =
+      followed && lostCopiesCause(followed.cause, own, faults, shrinking.smallest.scenario.nodes);
     const cause = {
       ...own,
       ...(originalConclusion && { originalConclusion }),

@@ -41,16 +41,20 @@ export async function followOriginal(
 }
 
 /**
- * The sentences about the original run's copies, if the shrunk run shows another cause or none. Without a
- * cause of its own, a shrunk run that has lost all the faults around those copies refutes the sentences.
+ * The sentences about the original run's copies, if the shrunk run shows another cause or none, or has too few
+ * nodes for those copies. Without a cause of its own, a shrunk run that has lost all the faults around those
+ * copies refutes the sentences.
  */
 export function lostCopiesCause(
   { conclusion, diagnosis, copies }: Explained['cause'],
   shrunk: Pick<Cause, 'diagnosis'>,
   faults: readonly FaultRecord[],
+  nodeCount: number,
 ): readonly string[] | undefined {
   const names = copies!.faults.map(({ name }) => name);
   const hasFault = names.length === 0 || faults.some((fault) => names.includes(faultNoun(fault)));
   const isRefuted = !hasFault && (shrunk.diagnosis?.stage ?? 'unknown') === 'unknown';
-  return isRefuted || !isOtherCause(diagnosis!, shrunk.diagnosis) ? undefined : conclusion.slice(0, -1);
+  const hasMoreCopies = copies!.lanes.filter(({ held }) => held.length > 0).length > nodeCount;
+  const saysMore = hasMoreCopies || isOtherCause(diagnosis!, shrunk.diagnosis);
+  return saysMore && !isRefuted ? conclusion.slice(0, -1) : undefined;
 }

@@ -104,8 +104,11 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
         say.read(),
       ];
     case 'forgotten':
-    case 'stale':
-      return [spread, [...path!.sources!.flatMap((node) => say.state(node)), ...losses], missed];
+    case 'stale': {
+      const states = path!.sources!.flatMap((node) => say.state(node));
+      const kept = finding.kind === 'forgotten' ? stillHeld(finding) : [];
+      return [spread, [...states, ...losses, ...kept], missed];
+    }
     case 'unreplicated':
       return [
         spread,
@@ -163,6 +166,11 @@ function recentElection({ leaders, path, suspect, trail, at }: Finding): NodeSpa
   const last = leaders.begunBy(at, path?.sources).at(-1);
   const writtenMs = trail.differences.msAt(trail.differences.invokedAt(suspect.op));
   return last && last.fromMs > writtenMs && path?.sources?.includes(last.node) ? last : undefined;
+}
+
+function stillHeld({ trail, at }: Finding): string[] {
+  const nodes = trail.holders(at);
+  return nodes.length === 0 ? [] : [`${nodesText(nodes, trail.nodes)} still had a copy`];
 }
 
 function neverReceived({ trail, at }: Finding): string[] {
