@@ -46,8 +46,9 @@ export function summaryLine(shrinking: Shrinking): string {
   const unconfirmed = hasShortWaits(smallest, original)
     ? ' It waits less than the original run, so it may show only a delay.'
     : '';
-  const sizes = `${sizeText(sizeOf(smallest, pairs))}, from ${sizeText(sizeOf(original, pairs))}`;
-  return [`Shrunk to ${sizes}: ${proof}.${instead}${unconfirmed}`, ...strictDiskLines(shrinking)].join(' ');
+  const [after, before] = [smallest, original].map((run) => sizeText(sizeOf(run, pairs)));
+  const sizes = after === before ? `The run still has ${after}` : `Shrunk to ${after}, from ${before}`;
+  return [`${sizes}: ${proof}.${instead}${unconfirmed}`, ...strictDiskLines(shrinking)].join(' ');
 }
 
 export function strictDiskLines({ strictDisk }: Shrinking): string[] {

@@ -153,7 +153,7 @@ describe('the explanation of a run with many step faults', () => {
     expect(sentences.join(' ')).toMatch(
       /reply to front-1's "POST [^"]*" for "add 3" on key 0 was lost in a connection reset/,
     );
-    expect(sentences.join(' ')).toMatch(/connection reset at \S+ s \((not confirmed|also unconfirmed)/);
+    expect(sentences.join(' ')).toMatch(/connection reset at \S+ s \((also )?not confirmed/);
     expectTrueConclusion(sentences, given);
     const story = storyOf(given);
     const fact = story.facts.find(({ ownHit }) => ownHit !== undefined);

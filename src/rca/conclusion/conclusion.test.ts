@@ -250,7 +250,7 @@ describe('the words for a fault', () => {
     ["A rollout began to replace n2's pod at 0.500 s.", fault('rollout', 'start-rollout')],
     ['Pods went into a crash loop at 0.500 s for 200 ms.', fault('pods', 'break-pods', { mode: 'flapping' })],
     [
-      'n2 lost power at 0.500 s, which destroyed 9 bytes not yet synced to disk (a file may have zeros there).',
+      'n2 lost power at 0.500 s, which destroyed 9 bytes not yet synced to disk and may have left zeros.',
       fault('power', 'cut-power', {}, { unsyncedBytesLost: 9 }),
     ],
     [
@@ -521,7 +521,10 @@ describe('a fault that no experiment has confirmed', () => {
 
   it('is marked, however few faults the run has', () => {
     expect(notesOf(staleRead([faults[0]]))).toEqual(['(not confirmed as the cause)']);
-    expect(notesOf(staleRead(faults))).toEqual(['(not confirmed as the cause)', '(also unconfirmed)']);
+    expect(notesOf(staleRead(faults))).toEqual([
+      '(not confirmed as the cause)',
+      '(also not confirmed as the cause)',
+    ]);
     expect(notesOf(staleRead(faults, { isMinimal: true }))).toBeNull();
   });
 

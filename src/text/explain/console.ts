@@ -87,7 +87,7 @@ export function cutoffLines(cutoff: Cutoff | null): string[] {
   return paragraph([
     cutoff === 'interrupted'
       ? 'The command was interrupted; what it had found is stored.'
-      : 'The budget did not suffice for every step; what the command had found is stored.',
+      : 'The budget did not suffice for every step, since each gets only a share of it; what the command had found is stored.',
   ]);
 }
 

@@ -10,7 +10,7 @@ const { unsynced, ignoredFile } = SAMPLE_COPIES;
 it('says what became of the value on each node', () => {
   expect(copiesLines(unsynced)).toEqual([
     'Where each node held "write 17" on key 0, until 1.900 s:',
-    '  n1  had not received it, not reached by the message that n3 sent at 0.502 s, ' +
+    '  n1  had not received it, missed the message that n3 sent at 0.502 s, ' +
       '"read" returned 3 at 1.900 s (the bad read); leader from 1.200 s',
     '  n2  received at 0.503 s, wrote wal at 0.504 s, not synced, lost in a power failure at 0.547 s; down from 0.547 s to 1.000 s',
     expect.stringMatching(

@@ -41,7 +41,7 @@ function laneText({ node, held, leader, down }: CopyLane, copies: Copies): strin
   const phrases = [
     ...held.slice(0, HELD_MAX).flatMap((copy) => heldPhrases(copy, held, marks)),
     ...firstMissed.map(({ from, sentMs }) =>
-      phrase(`not reached by the message that ${printable(from)} sent`, sentMs),
+      phrase(`missed the message that ${printable(from)} sent`, sentMs),
     ),
     ...markPhrases(marks),
   ].sort((a, b) => a.atMs - b.atMs);

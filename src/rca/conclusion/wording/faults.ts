@@ -72,7 +72,7 @@ function power(parts: Parts): string {
   const bytes = Number(parts.evidence.unsyncedBytesLost);
   const unsynced = `${counted(bytes, 'byte')} not yet synced to disk`;
   // A program that survives a shortened file may still reject one that ends in zeros.
-  const loss = bytes > 0 ? `, which destroyed ${unsynced} (a file may have zeros there)` : restarted(parts);
+  const loss = bytes > 0 ? `, which destroyed ${unsynced} and may have left zeros` : restarted(parts);
   return `${parts.who} lost power ${parts.when}${loss}`;
 }
 

@@ -52,7 +52,8 @@ function arranged({ facts, candidates }: Story, input: ConclusionInput): string[
 function evidenceNote(fact: Fact, facts: readonly Fact[], candidates: Story['candidates']): string {
   if (fact.kind !== 'fault') return '';
   if (fact.isConfirmed) return facts.some(({ kind }) => kind === 'faults') ? ' (one of these faults)' : '';
-  if (fact !== facts.find((each) => each.kind === 'fault' && !each.isConfirmed)) return ' (also unconfirmed)';
+  if (fact !== facts.find((each) => each.kind === 'fault' && !each.isConfirmed))
+    return ' (also not confirmed as the cause)';
   const among = candidates.length > 1 ? `among ${faultCounts(candidates)}, ` : '';
   return ` (${among}not confirmed as the cause)`;
 }
