@@ -130,7 +130,10 @@ export interface NodeDefinition {
   /** The node counts as started when the first port accepts connections, or at once if there is none. */
   readonly ports: readonly number[];
   readonly command: (node: ServerNode) => ServerCommand;
-  /** A readiness check for every start, and for the run's end. Retried while it throws or returns false. */
+  /**
+   * A readiness check for every start, and for the run's end. Retried while it throws or returns false, and
+   * beside a call that hangs; see docs/reference/servers.md#starting-and-readiness.
+   */
   readonly ready?: (node: ServerNode) => unknown;
   /** Seconds for the first port to open, at every start. Default: 60, or 30 in the simulator. */
   readonly startTimeoutS?: number;

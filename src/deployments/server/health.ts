@@ -25,6 +25,8 @@ export async function healthOf(
   let inconclusive: string | undefined;
   let hasBeenChecked = false;
   let checkedMs = 0;
+  let pendingCount = 0;
+  let pendingReadyCount = 0;
   const crashLoop = (): string => `keeps exiting and being restarted: ${restarts.lastReason}`;
 
   const finalProblem = (): string | undefined => {
@@ -38,6 +40,11 @@ export async function healthOf(
     checkedMs = clock.monotonicMs();
     if (!restarts.isStable(checkedMs)) return crashLoop();
     hasBeenChecked = true;
+    pendingCount++;
+    return currentProblem().finally(() => pendingCount--);
+  };
+
+  const currentProblem = async (): Promise<string | undefined> => {
     if (node.phase === 'waiting') return `is not running: it starts after ${lifeCycle.after.join(', ')}`;
     if (driver.state() !== 'up') return 'is not running';
     if (port !== undefined && !(await driver.isListening()))
@@ -46,7 +53,10 @@ export async function healthOf(
     if (own !== undefined && ready === undefined && own.probe !== 'process') probe = own.probe;
     inconclusive = own?.inconclusive;
     if (own?.problem !== undefined) return own.problem;
-    const problem = ready && (await hookCheck('ready', ready).check());
+    if (ready === undefined) return undefined;
+    pendingReadyCount++;
+    const problem = await hookCheck('ready', ready).check();
+    pendingReadyCount--;
     return problem && `is not ready: ${problem}`;
   };
 
@@ -60,9 +70,17 @@ export async function healthOf(
 
   const isRestarting = !restarts.isStable(clock.monotonicMs()) || node.phase === 'backoff';
   const timeoutS = readyTimeoutS + (isRestarting ? startTimeoutS + STABLE_MS / 1000 : 0);
-  const isAbandoned = (): boolean => (isFinal && hasBeenChecked) || finalProblem() !== undefined;
+  const isAbandoned = (): boolean =>
+    (isFinal && hasBeenChecked && pendingCount === 0) || finalProblem() !== undefined;
   const silence = `did not respond to its check within ${timeoutS} s`;
-  const last = await poll({ check, silence, timeoutS, clock, isAbandoned, excusedMs: driver.excusedMs });
+  const { excusedMs } = driver;
+  const expectedMs = ready && node.readyCallMs;
+  const polled = await poll({ check, silence, timeoutS, clock, isAbandoned, excusedMs, expectedMs });
+  // The target's own code or its client library may hang, so this message does not blame the node.
+  const last =
+    polled === silence && pendingReadyCount > 0
+      ? `is not known to be ready: the target's ready() did not return within ${timeoutS} s`
+      : polled;
   const problem = last ? (finalProblem() ?? last) : await relapse();
   return {
     node: id,

@@ -2,7 +2,7 @@
 
 import type { Faults, Link } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
-import { observed } from '../exits/observed-faults.ts';
+import { observed, perNode } from '../exits/observed-faults.ts';
 import type { LinkFault, Supervisor } from './supervisor.ts';
 
 /** `supervisor` is called for each fault: a simulated one exists only once the target has been loaded. */
@@ -10,6 +10,7 @@ export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => 
   const onKill = (nodes: readonly NodeId[]): void => {
     for (const node of nodes) supervisor()?.onKill(node);
   };
+  const onWipe = perNode((node) => supervisor()?.onFreshStart(node));
   const add = (kind: LinkFault) => (links: readonly Link[]) => supervisor()?.faultyLinks[kind].push(...links);
   const clear = (kind: LinkFault) => () => supervisor()?.faultyLinks[kind].splice(0);
   const { net, connections, proxy, dns, process, disk } = faults;
@@ -36,7 +37,7 @@ export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => 
     ...(proxy && { proxy: observed(proxy, { fail: add('proxied'), heal: clear('proxied') }) }),
     ...(dns && { dns: observed(dns, ofDns) }),
     ...(net && { net: observed(net, ofNet) }),
-    ...(process && { process: observed(process, { kill: onKill }) }),
+    ...(process && { process: observed(process, { kill: onKill, wipe: onWipe }) }),
     ...(disk && { disk: observed(disk, { cutPower: onKill }) }),
   };
 }

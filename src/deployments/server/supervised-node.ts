@@ -46,6 +46,8 @@ export type Phase = 'down' | 'waiting' | 'starting' | 'up' | 'backoff' | 'failed
 /** `changing`: it is leaving its cluster or rejoining it, and may exit. `removed`: it must stay down. */
 export type Membership = 'member' | 'changing' | 'removed';
 
+type StartCheck = Pick<Polling, 'check' | 'silence' | 'expectedMs'>;
+
 export interface NodeSupervision {
   readonly clock: ControlClock;
   /** Calls `fn` soon, where it may use promises and timers. */
@@ -81,6 +83,11 @@ export class SupervisedNode {
   isStartRetried = false;
   /** When it first exited without having been ready since. */
   failingSinceMs: number | undefined;
+  /**
+   * How long the first call of `ready` that passed took. Infinity until then, and again with a new disk or
+   * version, because `ready` may then do one-time set-up.
+   */
+  readyCallMs = Infinity;
   readonly #supervision: NodeSupervision;
   /** Changes with the phase, which abandons the start or the backoff in progress. */
   #epoch = 0;
@@ -93,7 +100,7 @@ export class SupervisedNode {
   }
 
   /** What must succeed after each start, in order. */
-  get checks(): Pick<Polling, 'check' | 'silence'>[] {
+  get checks(): StartCheck[] {
     const { afterStart, ready } = this.lifeCycle;
     const { probe } = this.driver;
     return [
@@ -101,8 +108,21 @@ export class SupervisedNode {
       ...(probe
         ? [{ check: async () => (await probe()).problem, silence: 'did not respond to its health check' }]
         : []),
-      ...(ready ? [hookCheck('ready', ready)] : []),
+      ...(ready ? [this.#readyCheck(ready)] : []),
     ];
+  }
+
+  #readyCheck(ready: () => unknown): StartCheck {
+    const { clock } = this.#supervision;
+    const { check, silence } = hookCheck('ready', ready);
+    const timedCheck = async (): Promise<string | undefined> => {
+      const calledMs = clock.monotonicMs();
+      const problem = await check();
+      if (problem === undefined && this.readyCallMs === Infinity)
+        this.readyCallMs = clock.monotonicMs() - calledMs;
+      return problem;
+    };
+    return { check: timedCheck, silence: `the target's ${silence}`, expectedMs: this.readyCallMs };
   }
 
   get needs(): readonly NodeId[] {

@@ -132,7 +132,10 @@ export class Supervisor {
   async setMembership(id: NodeId, membership: Membership): Promise<void> {
     const node = this.#node(id);
     node.membership = membership;
-    if (membership === 'removed') node.enter('down');
+    if (membership === 'removed') {
+      node.enter('down');
+      this.onFreshStart(id);
+    }
     // A node that is restarted as soon as it has left may join again by itself.
     await node.driver.suspendRestarts?.(membership !== 'member');
   }
@@ -164,6 +167,12 @@ export class Supervisor {
   onMove(id: NodeId, version: string): void {
     this.#node(id).enter('down');
     this.#node(id).versionStarts.onMove(version);
+    this.onFreshStart(id);
+  }
+
+  /** The node next starts with a new disk or version, or as a new member. */
+  onFreshStart(id: NodeId): void {
+    this.#node(id).readyCallMs = Infinity;
   }
 
   /** What nemeses may know of its phase. */
