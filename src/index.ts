@@ -95,6 +95,7 @@ export { lastHealMs } from './core/faults/fault-record.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
 export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';
 export { gracefulStops } from './core/faults/graceful-stops.ts';
+export { type DatedFault, withoutHealWaits } from './core/faults/heal-waits.ts';
 export {
   type HitAndHeal,
   healAll,

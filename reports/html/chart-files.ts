@@ -10,6 +10,7 @@ import { openPad } from './charts/pad.ts';
 import { plotsOf } from './charts/plot.ts';
 import { rateChart } from './charts/rate.ts';
 import { bandsOf, coloursOf, endOf } from './views/bands.ts';
+import { withDatedFaults } from './views/dated-faults.ts';
 import { latenciesOf, OUTCOMES } from './views/latency.ts';
 import { ratesOf } from './views/rate.ts';
 import { lastOpMs } from './views/timeline.ts';
@@ -46,22 +47,24 @@ export async function chartFiles(input: ReportInput): Promise<ChartFile[]> {
   const { scenario } = input.result;
   const subject = `${testedName(scenario)}, seed ${scenario.seed}`;
   const frame = { style: plain(chartStyle()), innerWidth: INNER_WIDTH };
-  const files = (await drawingsOf(input)).map(async ({ name, title, svg, keys }): Promise<ChartFile> => {
-    const height = Number(/ height="(\d+)"/.exec(svg)![1]) + MARGIN.top + MARGIN.bottom;
-    const width = INNER_WIDTH + MARGIN.left + MARGIN.right;
-    const text = render({
-      ...frame,
-      keys: legendOf(input.result, keys),
-      title: `${title}: ${subject}`,
-      width,
-      height,
-      margin: MARGIN,
-      svg,
-    });
-    const file = knownToXml(text.replaceAll('&nbsp;', '&#160;'));
-    const image = await renderAsync(file, { fitTo: { mode: 'zoom', value: PNG_ZOOM } });
-    return { name, svg: file, png: image.asPng() };
-  });
+  const files = (await drawingsOf(withDatedFaults(input))).map(
+    async ({ name, title, svg, keys }): Promise<ChartFile> => {
+      const height = Number(/ height="(\d+)"/.exec(svg)![1]) + MARGIN.top + MARGIN.bottom;
+      const width = INNER_WIDTH + MARGIN.left + MARGIN.right;
+      const text = render({
+        ...frame,
+        keys: legendOf(input.result, keys),
+        title: `${title}: ${subject}`,
+        width,
+        height,
+        margin: MARGIN,
+        svg,
+      });
+      const file = knownToXml(text.replaceAll('&nbsp;', '&#160;'));
+      const image = await renderAsync(file, { fitTo: { mode: 'zoom', value: PNG_ZOOM } });
+      return { name, svg: file, png: image.asPng() };
+    },
+  );
   return Promise.all(files);
 }
 

@@ -24,6 +24,7 @@ import { assertionsOf } from './views/assertions.ts';
 import { bandsOf, coloursOf, endOf } from './views/bands.ts';
 import { causeOf } from './views/cause.ts';
 import { checksOf } from './views/checks.ts';
+import { withDatedFaults } from './views/dated-faults.ts';
 import { provenanceFacts, scenarioFacts, sourceFacts } from './views/facts.ts';
 import { failoverTableOf, faultTableOf } from './views/fault-table.ts';
 import { heroOf } from './views/hero.ts';
@@ -64,7 +65,8 @@ export {
 export { scenarioFacts } from './views/facts.ts';
 export { type VerdictLabel, verdictLabel } from './views/hero.ts';
 
-async function render(input: ReportInput): Promise<string> {
+async function render(given: ReportInput): Promise<string> {
+  const input = withDatedFaults(given);
   const { result, history, logs } = input;
   const endMs = endOf(result, lastOpMs(history));
   const bands = bandsOf(result, endMs);

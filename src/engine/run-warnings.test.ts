@@ -43,3 +43,19 @@ it("promises no copies of the user's files if one of them is missing", () => {
   const run = { scenario: {}, history: [], faults: [], results: [], evidence: { userFileCopies: null } };
   expect(messagesOf(false, run)).toEqual([expect.stringContaining('not all of their earlier contents')]);
 });
+
+it.each([
+  [50_000, 25_000, [expect.stringContaining('no fault was injected for 15 s of 40 s')]],
+  [65_000, 25_000, []],
+  [30_000, 5000, []],
+])(
+  'warns about a heal at %i ms that waited %i ms only if that cost faults',
+  (untilMs, startupMs, warnings) => {
+    const read = (type, ms) => ({ process: 0, type, f: 'read', value: null, timeNs: ms * 1e6 });
+    const history = History.of([0, 20_000].flatMap((ms) => [read('invoke', ms), read('ok', ms + 10)]));
+    const partition = { nemesis: 'partition', f: 'start-partition', nodes: ['n1'], effectCount: 1 };
+    const faults = [{ ...partition, evidence: { startupMs }, atMs: 16_000, untilMs }];
+    const scenario = { rate: 10, timeLimitS: 40 };
+    expect(messagesOf(true, { scenario, history, faults, results: [] })).toEqual(warnings);
+  },
+);

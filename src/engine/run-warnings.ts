@@ -1,7 +1,7 @@
 /** The warnings of one run: from its evidence, from its checkers, and about its faults. */
 
 import { isFaultOfKind } from '../core/faults/fault-kind.ts';
-import type { FaultRecord } from '../core/faults/fault-record.ts';
+import { type FaultRecord, startupMs } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { isShrunk } from '../core/scenario.ts';
 import { roundScenarios } from '../core/scenario-rounds.ts';
@@ -16,6 +16,8 @@ import { scheduleWarnings } from './schedule-warnings.ts';
 import { undecodedLinkWarnings } from './undecoded-links.ts';
 
 const WITHHELD_RATIO_MAX = 1 / 3;
+/** An ordinary restart can take a third of a short run. */
+const HEAL_WAIT_MS_MAX = 10_000;
 
 type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 
@@ -68,8 +70,22 @@ export function warningsOfRun(valid: Verdict, run: WarnedRun): Warning[] {
   return [
     ...alone,
     ...(valid === true ? unmetCrashWarnings(history, faults) : []),
+    ...healWaitWarnings(run),
     ...downtimeWarnings(coverage, [run], faults.length === 1),
   ];
+}
+
+/** No fault is injected while a heal waits for nodes. A schedule has its own warnings, and rounds make up. */
+function healWaitWarnings({ scenario, history, faults }: WarnedRun): Warning[] {
+  const { timeLimitS, schedule, rounds } = scenario;
+  if (schedule !== undefined || rounds !== undefined) return [];
+  const limitMs = history.timeNsAt(0) / 1e6 + 1000 * timeLimitS;
+  const waitedMs = faults.reduce((longestMs, fault) => {
+    const afterLimitMs = Math.max(0, (fault.untilMs ?? 0) - limitMs);
+    return Math.max(longestMs, startupMs(fault) - afterLimitMs);
+  }, 0);
+  const isLong = waitedMs > Math.max(HEAL_WAIT_MS_MAX, WITHHELD_RATIO_MAX * 1000 * timeLimitS);
+  return isLong ? [warning('heal-waited', { waitedMs, timeLimitS })] : [];
 }
 
 /**

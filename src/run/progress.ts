@@ -1,6 +1,6 @@
 /** The live view of a run that the progress line and the seed timers read. */
 import type { Cluster } from '../core/cluster.ts';
-import type { FaultRecord } from '../core/faults/faults.ts';
+import { type FaultRecord, outcomeOf } from '../core/faults/faults.ts';
 import type { History } from '../core/history/history.ts';
 import type { FaultDelay } from '../core/verdict/fault-delay.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
@@ -27,6 +27,7 @@ export interface Progress {
   /** The operations so far. */
   readonly history?: History;
   counts(): Counts;
+  /** Omits a fault whose heal only waits for nodes. */
   activeFaults(): readonly FaultRecord[];
   /** Set while the faults that are due wait for the system. */
   faultDelay?(): FaultDelay | undefined;
@@ -54,7 +55,20 @@ export function liveProgress(
     },
     history,
     counts: () => counts,
-    activeFaults: () => journal.faults().filter((fault) => fault.untilMs === null),
+    activeFaults() {
+      const unhealed = journal.faults().filter((fault) => fault.untilMs === null);
+      return cluster.awaitedNodes?.().length ? withoutPendingHeal(unhealed, history) : unhealed;
+    },
     faultDelay: () => journal.pacing?.delayAt(cluster.time.nowNs()),
   };
+}
+
+/** The faults that the nemesis operation in flight, if there is one, does not heal on all of their nodes. */
+function withoutPendingHeal(faults: readonly FaultRecord[], history: History): readonly FaultRecord[] {
+  let last = history.length - 1;
+  while (last >= 0 && history.isClient(last)) last--;
+  if (last < 0 || history.typeAt(last) !== 'invoke') return faults;
+  const { nodes } = outcomeOf(history.valueAt(last));
+  const isHealed = (node: string): boolean => nodes.length === 0 || nodes.includes(node);
+  return faults.filter((fault) => fault.healedBy !== history.fAt(last) || !fault.nodes.every(isHealed));
 }

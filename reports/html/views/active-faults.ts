@@ -1,5 +1,5 @@
 /** Describes the faults that were active during an anomaly. */
-import { type FaultRecord, isStepFault } from '../../../src/index.ts';
+import { type DatedFault, type FaultRecord, isStepFault } from '../../../src/index.ts';
 import { momentText, plural } from '../format.ts';
 import { victimsText } from './bands.ts';
 import { nearest, overlaps, type Window } from './window.ts';
@@ -27,9 +27,16 @@ export function lastFaultBefore(faults: readonly FaultRecord[], { fromMs }: Wind
 }
 
 /** `partition of n2 from 11.000 s, healed at 14.201 s` */
-export function faultText(fault: FaultRecord): string {
+export function faultText(fault: DatedFault): string {
   const { nemesis, nodes, atMs, untilMs, effectCount } = fault;
   const of = nodes.length === 0 ? '' : ` of ${victimsText(fault)}`;
   const until = untilMs === null ? 'active at the end' : `healed at ${momentText(untilMs)}`;
-  return `${nemesis}${of} from ${momentText(atMs)}, ${until}${effectCount > 0 ? '' : ' (no proven effect)'}`;
+  return `${nemesis}${of} from ${momentText(atMs)}, ${until}${healWaitText(fault)}${effectCount > 0 ? '' : ' (no proven effect)'}`;
+}
+
+/** Messages about recovery date a heal by its completion, so the report gives that time too. */
+export function healWaitText({ waitedUntilMs }: DatedFault): string {
+  return waitedUntilMs === undefined
+    ? ''
+    : `; the heal then waited for nodes until ${momentText(waitedUntilMs)}`;
 }

@@ -1,6 +1,7 @@
 /** The table of faults: what, where, when, and the evidence. The failovers that they caused follow it. */
 import { duration, type FaultRecord, type History, NS_PER_MS, type RunResult } from '../../../src/index.ts';
 import { durationText, fieldsText, momentText } from '../format.ts';
+import { healWaitText } from './active-faults.ts';
 import { coloursOf, nodesText } from './bands.ts';
 
 const ROWS_MAX = 500;
@@ -21,7 +22,7 @@ export function faultTableOf(result: RunResult, history: History) {
     lasted: fault.untilMs === null ? null : durationText(fault.untilMs - fault.atMs),
     tookEffect: fault.effectCount > 0,
     effectCount: String(fault.effectCount),
-    evidence: fieldsText(fault.evidence),
+    evidence: fieldsText(fault.evidence) + healWaitText(fault),
   }));
   return { rows, hiddenCount: result.faults.length - rows.length };
 }

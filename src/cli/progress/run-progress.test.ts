@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { History } from '../../core/history/history.ts';
+import { liveProgress } from '../../run/progress.ts';
 import { faultsText, RunProgress } from './run-progress.ts';
 
 it.each([
@@ -64,4 +66,15 @@ it.each([
   });
   progress.end();
   expect(lines[1]).toBe(`${start}partition n1 n2 n3, kill n4 n5`);
+});
+
+it.each([
+  ['stop-partition', ['n3'], 'waiting for n3 to recover'],
+  ['stop-partition', [], 'partition n1'],
+  ['start', ['n3'], 'partition n1'],
+])('while %s is in flight and waits for %j, the line says "%s"', (f, awaited, text) => {
+  const history = History.of([{ process: 'nemesis', type: 'invoke', f, value: { nodes: [] }, timeNs: 0 }]);
+  const faults = [{ f: 'start-partition', healedBy: 'stop-partition', nodes: ['n1'], untilMs: null }];
+  const progress = liveProgress({ awaitedNodes: () => awaited }, { history, faults: () => faults });
+  expect(faultsText(progress)).toBe(text);
 });

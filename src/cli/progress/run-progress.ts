@@ -99,7 +99,8 @@ export class RunProgress implements RunTracker {
     const time = `${on} ${(runMs / 1000).toFixed(1)}${total}`;
     const rate = `${grouped(opsPerSecond)} ops/s`;
     const counts = `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`;
-    const rest = [...(leftMs > 0 ? estimate : [finalActivity(progress)]), faultsText(progress)];
+    // Both parts may name the nodes that the run waits for.
+    const rest = new Set([...(leftMs > 0 ? estimate : [finalActivity(progress)]), faultsText(progress)]);
     return this.#firstThatFits([
       [runMs > totalMs ? time : time + recovery, rate, counts, ...rest],
       [time, rate, counts, ...rest],
@@ -151,6 +152,8 @@ function finalActivity(progress: Progress): string {
 
 export function faultsText(progress: Progress): string {
   const [faults, delay] = [progress.activeFaults(), progress.faultDelay?.()];
+  const awaited = faults.length === 0 ? (progress.awaitedNodes?.() ?? []) : [];
+  if (awaited.length > 0) return `waiting for ${awaited.join(', ')} to recover`;
   if (delay === undefined) return activeFaults(faults);
   const since = seconds((progress.nowNs() - delay.fromNs) / 1e6);
   if (delay.kind === 'prolonged') return `${activeFaults(faults)}, prolonged by ${since}`;

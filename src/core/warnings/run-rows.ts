@@ -84,6 +84,11 @@ export const RUN_WARNINGS = {
       `faults were withheld for ${Math.round(withheldMs / 1000)} s of ${Math.round(timeLimitS)} s, because ` +
       'the system had been down, so the run had fewer faults than its --nemesis-interval suggests',
   },
+  'heal-waited': {
+    text: ({ waitedMs, timeLimitS }: { waitedMs: number; timeLimitS: number }) =>
+      `no fault was injected for ${Math.round(waitedMs / 1000)} s of ${Math.round(timeLimitS)} s, because a heal ` +
+      'waited for nodes to get ready; if they are only slow to start, raise --time-limit',
+  },
   'never-synced': {
     text: ({ advice }: { advice: string }) =>
       'the nodes wrote files but never synced one under load, so a power failure can lose what they wrote; ' +

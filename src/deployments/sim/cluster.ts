@@ -231,6 +231,10 @@ export class SimCluster implements Cluster {
     return this.#system.isStarting?.() ?? false;
   }
 
+  awaitedNodes(): readonly NodeId[] {
+    return this.#system.supervisor?.awaitedNodes ?? [];
+  }
+
   heal(): void {
     this.faults.net.mend();
     this.faults.net.unshape?.();
