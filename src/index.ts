@@ -91,7 +91,7 @@ export {
   faultTraits,
   isFaultOfKind,
 } from './core/faults/fault-kind.ts';
-export { lastHealMs } from './core/faults/fault-record.ts';
+export { hitNodes, lastHealMs, sparesNodes } from './core/faults/fault-record.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
 export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';
 export { gracefulStops } from './core/faults/graceful-stops.ts';

@@ -3,7 +3,7 @@
 import { damagedFilesOf, damagedFilesText } from '../core/faults/corruption/damaged-files.ts';
 import { evidenceTotals, obstaclesOf, withStartsCredited } from '../core/faults/evidence.ts';
 import { faultTraits } from '../core/faults/fault-kind.ts';
-import type { FaultRecord } from '../core/faults/faults.ts';
+import { type FaultRecord, hitNodes } from '../core/faults/fault-record.ts';
 import { hitsOf } from '../core/faults/protocol-step.ts';
 import { grouped, plural } from './format.ts';
 
@@ -22,7 +22,7 @@ export function faultSummaries(faults: readonly FaultRecord[]): { nemesis: strin
 function summary(faults: readonly FaultRecord[]): string {
   const proven = faults.filter((fault) => fault.effectCount > 0);
   const ineffective = faults.length - proven.length;
-  const nodes = new Set(proven.flatMap((fault) => fault.nodes));
+  const nodes = new Set(proven.flatMap(hitNodes));
   const parts = [`${plural(proven.length, 'fault')} took effect`];
   const why = obstaclesOf(faults.filter((fault) => fault.effectCount === 0)).slice(0, OBSTACLES_MAX);
   if (ineffective > 0)

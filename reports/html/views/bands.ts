@@ -2,7 +2,7 @@
  * Faults as bands over the time axis. Each nemesis has a colour, so that the same
  * fault looks the same in every chart.
  */
-import { type FaultRecord, linksText, type RunResult } from '../../../src/index.ts';
+import { type FaultRecord, hitNodes, linksText, type RunResult, sparesNodes } from '../../../src/index.ts';
 import { momentText } from '../format.ts';
 import type { Span } from './window.ts';
 
@@ -82,13 +82,16 @@ export function stackBands(bands: readonly Span[]): { rows: number[]; rowCount: 
   return { rows, rowCount: freeAt.length };
 }
 
-/** What a fault hit: its nodes, or else its links as the console lists them, if their direction matters. */
+/** What a fault hit: its nodes, or else its links as the console lists them, if the nodes would mislead. */
 export function victimsText(
   { nodes, links }: Pick<FaultRecord, 'nodes' | 'links'>,
   linksMax = LINKS_SHOWN_MAX,
 ): string {
   if (links === undefined) return nodesText(nodes);
-  return links.length > linksMax ? `${nodesText(nodes)} (with one-way links)` : linksText(links);
+  if (links.length <= linksMax) return linksText(links);
+  return sparesNodes({ nodes, links })
+    ? `${nodesText(hitNodes({ nodes, links }))} (bridged by ${nodesText(nodes)})`
+    : `${nodesText(nodes)} (with one-way links)`;
 }
 
 /** In natural order: a nemesis lists its victims as it drew them. */

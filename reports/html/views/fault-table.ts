@@ -1,5 +1,12 @@
 /** The table of faults: what, where, when, and the evidence. The failovers that they caused follow it. */
-import { duration, type FaultRecord, type History, NS_PER_MS, type RunResult } from '../../../src/index.ts';
+import {
+  duration,
+  type FaultRecord,
+  type History,
+  hitNodes,
+  NS_PER_MS,
+  type RunResult,
+} from '../../../src/index.ts';
 import { durationText, fieldsText, momentText } from '../format.ts';
 import { healWaitText } from './active-faults.ts';
 import { coloursOf, nodesText } from './bands.ts';
@@ -16,7 +23,7 @@ export function faultTableOf(result: RunResult, history: History) {
     nemesis: fault.nemesis,
     colour: colours.get(fault.nemesis)!,
     what: [fault.f, details.get(keyOf(fault))].filter(Boolean).join(': '),
-    nodes: nodesText(fault.nodes),
+    nodes: nodesText(hitNodes(fault)),
     from: momentText(fault.atMs),
     until: fault.untilMs === null ? null : momentText(fault.untilMs),
     lasted: fault.untilMs === null ? null : durationText(fault.untilMs - fault.atMs),

@@ -1,5 +1,6 @@
 /** The progress line of a run. */
 
+import { hitNodes } from '../../core/faults/fault-record.ts';
 import type { FaultRecord } from '../../core/faults/faults.ts';
 import { isSimulated, loadMsOf, type Scenario } from '../../core/scenario.ts';
 import type { RunTracker } from '../../engine/context.ts';
@@ -166,7 +167,7 @@ function activeFaults(faults: readonly FaultRecord[]): string {
   for (const fault of faults) {
     const name = fault.f.replace(/^start-/, '');
     const affected = nodes.get(name) ?? new Set();
-    for (const node of fault.nodes) affected.add(node);
+    for (const node of hitNodes(fault)) affected.add(node);
     nodes.set(name, affected);
   }
   return [...nodes].map(([name, affected]) => `${name} ${[...affected].sort().join(' ')}`.trim()).join(', ');

@@ -10,9 +10,9 @@ export interface FaultRecord extends FaultTraits {
   readonly f: string;
   /** The operation that heals it. Missing in runs of older releases. */
   readonly healedBy?: string;
-  /** The affected nodes. */
+  /** The affected nodes. For a bridge partition, the node in the middle. */
   readonly nodes: readonly NodeId[];
-  /** Its links as `[sender, receiver]`. Set only if it affects one of them in a single direction. */
+  /** Its links as `[sender, receiver]`. Set only if one of them is one-way, or none touches `nodes`. */
   readonly links?: readonly (readonly string[])[];
   /** When the fault was invoked. */
   readonly atMs: number;
@@ -62,6 +62,16 @@ export function withoutGeneratorFields(
 /** The time before `untilMs` that belongs to the system's recovery, and no longer to the fault. */
 export function startupMs({ evidence }: FaultRecord): number {
   return Number.isFinite(evidence.startupMs) ? (evidence.startupMs as number) : 0;
+}
+
+/** Whether the fault names only nodes that are on none of its links, as a bridge partition does. */
+export function sparesNodes({ nodes, links = [] }: Pick<FaultRecord, 'nodes' | 'links'>): boolean {
+  return nodes.length > 0 && links.length > 0 && !links.flat().some((end) => nodes.includes(end));
+}
+
+/** The nodes that a reader is told the fault has hit. */
+export function hitNodes(fault: Pick<FaultRecord, 'nodes' | 'links'>): readonly NodeId[] {
+  return sparesNodes(fault) ? [...new Set(fault.links!.flat())] : fault.nodes;
 }
 
 /** When the last fault ended. Infinity if one was never healed, and -Infinity without faults. */

@@ -10,7 +10,7 @@ import type { NodeId } from '../node.ts';
 import { isRecord } from '../record.ts';
 import { NS_PER_MS } from '../time.ts';
 import { declaredFaultTraits } from './fault-kind.ts';
-import type { FaultRecord } from './fault-record.ts';
+import { type FaultRecord, sparesNodes } from './fault-record.ts';
 import type { Nemesis } from './nemesis.ts';
 
 export type { FaultRecord };
@@ -111,7 +111,7 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
     ...declaredFaultTraits(pair),
     ...(pair.generatorFields && { generatorFields: pair.generatorFields }),
     nodes: outcome.nodes,
-    ...(hasOneWayLink(value.links) && { links: value.links }),
+    ...(needsLinks(value.links, outcome.nodes) && { links: value.links }),
     left: new Set(outcome.nodes),
     atMs: history.timeNsAt(invocation) / NS_PER_MS,
     untilMs: null,
@@ -122,13 +122,13 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
   };
 }
 
-/** The victims alone would suggest that such a fault cuts them off in both directions. */
-function hasOneWayLink(links: unknown): links is string[][] {
+/** The nodes alone would suggest that the fault cuts them off, and in both directions. */
+function needsLinks(links: unknown, nodes: readonly NodeId[]): links is string[][] {
   const isLink = (link: unknown): boolean =>
     Array.isArray(link) && link.length === 2 && link.every((end) => typeof end === 'string');
   if (!Array.isArray(links) || !links.every(isLink)) return false;
   const all = new Set(links.map(([from, to]) => `${from} ${to}`));
-  return links.some(([from, to]) => !all.has(`${to} ${from}`));
+  return links.some(([from, to]) => !all.has(`${to} ${from}`)) || sparesNodes({ nodes, links });
 }
 
 /** The error's code replaces its message in the evidence, so the message becomes the reason. */
