@@ -159,3 +159,16 @@ it.each([
 it('omits the colours of the last log lines', () => {
   expect(logTail(['[\u001b[32mINF\u001b[0m] ready'], 2)).toBe('[INF] ready');
 });
+
+it('quotes a signal that a handler has logged far above its backtrace, but not in the crash', () => {
+  const registers = Array.from({ length: 25 }, (_, i) => `  r${i} 0x0`);
+  const dump = [...registers, 'this may fail', '#0 0x1 in a', '#1 0x2 in b', '#2 0x3 in c'];
+  const log = ['Segmentation fault', ...dump];
+  expect(exitReason('SIGABRT', log)).toBe(
+    'SIGABRT; last log lines: Segmentation fault | … | this may fail | #0 0x1 in a | #1 0x2 in b | #2 0x3 in c',
+  );
+  expect(lastLogLines(['Bus error'])).toBe('last log lines: Bus error');
+  // Signatures are made from the crash.
+  const exit = { code: null, signal: 'SIGABRT' };
+  expect(serverCrash(exit, log)).toEqual(serverCrash(exit, dump));
+});

@@ -13,6 +13,8 @@ const SHOWN_CHARS_MAX = 600;
 const SIGNAL_STATUSES = [132, 134, 135, 136, 137, 139, 143];
 /** Servers often log the error first, followed by many lines about shutting down. */
 const ERROR_LINE = /error|fatal|panic|fail|cannot|denied|invalid/i;
+/** How `strsignal` words SIGSEGV, SIGBUS, SIGILL and SIGFPE. A handler may log that, and then abort. */
+const FAULT_SIGNAL_LINE = /Segmentation fault|Bus error|Illegal instruction|Floating[ -]point exception/;
 /** A frame is indented and has a position, is numbered, or has only a position and a method. */
 const FRAME = /^\s+(at |\S.*(\.\w+:\d|line \d))|^#\d+ |:\d+:in [`'][^']*'$/;
 const FRAMES_KEPT_MAX = 30;
@@ -82,7 +84,10 @@ export function lastLogLines(log: readonly string[]): string {
   const telling = tellingLines(all);
   const heading = backtraceHeading(all, telling);
   const rest = telling.filter((line) => !heading.includes(line));
-  const lines = heading.length === 0 ? telling : [...heading, '…', ...rest];
+  const end = heading.length === 0 ? telling : [...heading, '…', ...rest];
+  // A dump of registers can put the signal far above the backtrace.
+  const signal = all.findLast((line) => FAULT_SIGNAL_LINE.test(line))?.slice(0, SHOWN_CHARS_MAX);
+  const lines = signal === undefined || end.includes(signal) ? end : [signal, '…', ...end];
   return lines.length === 0 ? 'it logged nothing' : `last log lines: ${lines.join(' | ')}`;
 }
 
