@@ -1,5 +1,5 @@
 /** Computes each element's stable or lost latency, and explains its anomalies. */
-import { type Anomaly, type AnomalyEdge, type History, NONE } from '../../src/index.ts';
+import { type Anomaly, type AnomalyEdge, type History, NONE, recipientOf } from '../../src/index.ts';
 import { completionsOf, inOrder, keyPrefix, onNode, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
 import { lacking, resultSize, resultSubject } from '../lib/mismatch.ts';
@@ -51,6 +51,9 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const describer = new ElementDescriber(history, elementResult, again);
   const shown = `Operation ${present}, a read that began at ${describer.at(present)}, shows it`;
   const missing = `${describer.missingFrom('a read')}, before that read began`;
+  const node = nodeStillLacking(history, elementResult);
+  const lasting =
+    node === undefined ? '' : `; that is the last read on ${node}, so the element may be lost there`;
   const ending =
     again === NONE
       ? [`${shown}, so the element still existed${onNode(history, present)}.`]
@@ -59,7 +62,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
           `${shown}, but that add accounts for it, so the element may have been lost and not merely late.`,
         ];
   return {
-    message: again === NONE ? missing : `${missing}; it came back only after it was added again`,
+    message: again === NONE ? missing + lasting : `${missing}; it came back only after it was added again`,
     mismatch: {
       ...lacking(resultSubject(history, absent), [describer.value], resultSize(history, absent)),
       ops: again === NONE ? [present] : [again, present],
@@ -79,6 +82,12 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
       ...(again !== NONE && { addedAgainBy: again }),
     },
   };
+}
+
+/** The node of the read that missed the element, unless that node served a later read, which then shows it. */
+function nodeStillLacking(history: History, { part, absent }: ElementResult): string | undefined {
+  const node = recipientOf(history, absent);
+  return part.reads.findLast((read) => recipientOf(history, read) === node) === absent ? node : undefined;
 }
 
 /** A later add that can have taken effect between the last read without the element and the next, or NONE. */

@@ -107,6 +107,16 @@ describe('set-full', () => {
     ]);
   });
 
+  it.each([
+    ['n1', 'began; that is the last read on n2, so the element may be lost there'],
+    ['n2', 'before that read began'],
+  ])('after a stale read on n2 and a complete one on %s, the message ends with "%s"', (node, ending) => {
+    const specs = [op('add', 1, 0), op('read', [], 20, { node: 'n2' }), op('read', [1], 40, { node })];
+    expect(check(specs, { linearizable: true }).anomalies).toMatchObject([
+      { type: 'stale', message: expect.stringMatching(`${ending}$`) },
+    ]);
+  });
+
   it('says that a missing element came back only after it was added again', () => {
     const witness = (againMs: number) => {
       const specs = [op('add', 1, 0), op('read', [], 20), op('read', [1], 40), op('read', [1], 60)];
