@@ -222,7 +222,8 @@ class FinalReads {
       return withExamined({ ...unknownResult(NAME, `${unknownReason}${more}`), stats }, examined);
     }
     const open = attempted - acknowledged;
-    const also = open === 0 ? '' : `; of ${open} more that may have been, it shows ${recovered}`;
+    const also =
+      open === 0 ? '' : `, and ${recovered} of ${counted(open, 'element')} whose add was not acknowledged`;
     const summary = `${added}: the final read shows all of them${also}`;
     return validResult({ checker: NAME, summary, stats, examined });
   }

@@ -45,7 +45,8 @@ describe('set', () => {
     ]);
     expect(result).toMatchObject({
       valid: true,
-      summary: '2 elements added: the final read shows all of them; of 2 more that may have been, it shows 1',
+      summary:
+        '2 elements added: the final read shows all of them, and 1 of 2 elements whose add was not acknowledged',
     });
     expect(result.stats).toEqual({
       judgedSets: 1,

@@ -36,7 +36,7 @@ function available(): Availability {
 
 const local: Deployment = {
   name: 'local',
-  summary: 'real processes on this machine, their traffic through fault proxies: no root, no set-up',
+  summary: 'real processes on this machine: no root, no set-up, but no partitions between servers',
   capabilities: ['net.partition', 'net.shape', 'process.kill', 'process.pause', ...DEPLOY_CAPABILITIES],
   // No partitions: on loopback, a packet's source address does not identify the node that sent it.
   serverCapabilities: [

@@ -357,7 +357,7 @@ export class ServerSystem implements SimSystem {
       const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);
       throw hint === undefined
         ? error
-        : new FaultlineError(error.code, `${error.message}; if that does not explain it: ${hint}`, error);
+        : new FaultlineError(error.code, `${error.message}; note that ${hint}`, error);
     }
   }
 

@@ -29,8 +29,11 @@ export function gapHint(
   if (lists.length === 0 || (!isFaultFree && refusals.length === 0)) return undefined;
   const gaps = [...listed('refused', 'call', refusals), ...listed('lacks', 'path', refusals)];
   if (areServices) gaps.push('gives containers no Internet');
-  const what = gaps.length === 0 ? 'has refused nothing that the program asked for' : gaps.join(', and ');
-  return `the simulator ${what}; ${crossCheckAdvice(crossCheckOn)}`;
+  const what =
+    gaps.length === 0
+      ? 'the program used no feature that the simulator is known to lack'
+      : `the simulator ${gaps.join(', and ')}`;
+  return `${what}; ${crossCheckAdvice(crossCheckOn)}`;
 }
 
 /** Undefined if no program has missed a file of the host's `/tmp`. */
@@ -41,7 +44,7 @@ export function hiddenTmpHint(missed: readonly string[]): string | undefined {
 }
 
 export function crossCheckAdvice(deployment: string): string {
-  return `to rule it out as the cause, cross-check with --on ${deployment}`;
+  return `to rule out the simulator as the cause, cross-check with --on ${deployment}`;
 }
 
 /** The latest come first, because they are nearest to the failure. */
