@@ -223,7 +223,7 @@ class FinalReads {
     }
     const open = attempted - acknowledged;
     const also =
-      open === 0 ? '' : `, and ${recovered} of ${counted(open, 'element')} whose add was not acknowledged`;
+      open === 0 ? '' : `, and ${recovered} of ${counted(open, 'element')} whose add had an unknown outcome`;
     const summary = `${added}: the final read shows all of them${also}`;
     return validResult({ checker: NAME, summary, stats, examined });
   }

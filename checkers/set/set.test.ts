@@ -46,7 +46,7 @@ describe('set', () => {
     expect(result).toMatchObject({
       valid: true,
       summary:
-        '2 elements added: the final read shows all of them, and 1 of 2 elements whose add was not acknowledged',
+        '2 elements added: the final read shows all of them, and 1 of 2 elements whose add had an unknown outcome',
     });
     expect(result.stats).toEqual({
       judgedSets: 1,

@@ -3,6 +3,7 @@ import {
   type FaultRecord,
   faultTraits,
   type History,
+  hitNodes,
   NONE,
   NS_PER_MS,
   recipientOf,
@@ -64,7 +65,7 @@ export function swimlanesOf(scene: Scene, source: ChartSource): Swimlanes {
     ...[...new Set(names)].sort(naturalOrder).map((name) => ({
       name,
       spans: operations.filter((_, i) => names[i] === name),
-      faults: faults.filter((_, i) => chosen.drawn[i]!.nodes.includes(name)),
+      faults: faults.filter((_, i) => hitNodes(chosen.drawn[i]!).includes(name)),
     })),
     { name: 'state', spans: linearization ? stateSpans(linearization) : [], faults: [] },
   ].filter(({ spans }) => spans.length > 0);
