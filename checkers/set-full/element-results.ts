@@ -84,7 +84,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   };
 }
 
-/** The node of the read that missed the element, unless that node served a later read, which then shows it. */
+/** The node of the read that missed the element, unless a later read on that node shows it. */
 function nodeStillLacking(history: History, { part, absent }: ElementResult): string | undefined {
   const node = recipientOf(history, absent);
   return part.reads.findLast((read) => recipientOf(history, read) === node) === absent ? node : undefined;

@@ -11,7 +11,7 @@ const passes = () => true;
 const fails = () => false;
 const takes = (s) => () => new Promise((resolve) => setTimeout(resolve, 1000 * s));
 
-/** A node with a timeout of 30 s. In each step, the calls of `ready` follow a script whose last entry repeats. */
+/** A node with a timeout of 30 s. The calls of `ready` follow a script whose last entry repeats. */
 function supervised(options = {}) {
   let onCall = passes;
   const supervisor = new Supervisor({

@@ -41,9 +41,9 @@ export function hookCheck(name: string, hook: () => unknown): Pick<Polling, 'che
 /**
  * Resolves to undefined once the check has passed, and otherwise to its last problem.
  *
- * With `expectedMs`, an attempt that hangs stays pending and may still pass, but another starts beside it. The
- * wait doubles with each pending attempt, so a check that always hangs is called after about 0, 3, 9 and 21 s.
- * An attempt that is still alone at the deadline gets a second one then, when the poll would fail anyway.
+ * With `expectedMs`, an attempt that hangs stays pending and may still pass, but another starts beside it.
+ * The wait doubles with each pending attempt, so a check that always hangs is called at about 0, 3, 9 and
+ * 21 s. An attempt that is still alone at the deadline gets a second one, when the poll would fail anyway.
  */
 export async function poll({
   check,
