@@ -18,11 +18,9 @@ import {
 } from './catalog/manifests-files.ts';
 import { importOwn, importUser } from './catalog/module.ts';
 import { currentPath } from './catalog/moved-paths.ts';
-import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedCheckerPlugin, checkedWorkload } from './catalog/workload.ts';
 import { topLevelFields } from './catalog/yaml-file.ts';
-import { resolveTarget } from './clients/resolve-target.ts';
 import { filesIn, isDataFile, isYamlFile } from './core/compose-files.ts';
 import { assert, BadInputError } from './core/errors.ts';
 import type { Nemesis } from './core/faults/nemesis.ts';
@@ -114,10 +112,12 @@ function isObject(value: unknown): value is object {
 }
 
 /** A target gets its kind; other plug-ins are used as they are. */
-function loaded<K extends Kind>(kind: K, plugin: unknown): Kinds[K] {
+async function loaded<K extends Kind>(kind: K, plugin: unknown): Promise<Kinds[K]> {
   if (kind === 'target') return withKind('env', plugin as Target) as Kinds[K];
-  if (kind === 'server') return withKind('server', resolveTarget(plugin as ServerTarget)) as Kinds[K];
-  return plugin as Kinds[K];
+  if (kind !== 'server') return plugin as Kinds[K];
+  // The described clients take long to load, and only servers have them.
+  const { resolveTarget } = await import('./clients/resolve-target.ts');
+  return withKind('server', resolveTarget(plugin as ServerTarget)) as Kinds[K];
 }
 
 /** Whether a plug-in's name is the path of a user's module. */
@@ -169,7 +169,7 @@ export class Catalog {
     const preloaded = kind === 'checker' ? this.#checkers.find((each) => each.name === name) : undefined;
     const plugin = (preloaded ?? (await importOwn(file)).default) as { name: string } | undefined;
     assert(plugin?.name === name, `the default export of ${file} must have the name "${name}"`);
-    return { plugin: loaded(kind, plugin), file };
+    return { plugin: await loaded(kind, plugin), file };
   }
 
   /** Finds a bundled target, a bundled external server, or a user's target. */
@@ -277,11 +277,14 @@ export class Catalog {
     const plugin = (await this.#imported(file)).default;
     const problem = shapeProblem(kind, plugin);
     if (problem !== undefined) throw new BadInputError('module-failed', `the module ${file}: ${problem}`);
-    if (kind === 'server') return { plugin: loaded(kind, checkedServer(plugin as ServerTarget, file)), file };
+    if (kind === 'server') {
+      const { checkedServer } = await import('./catalog/server.ts');
+      return { plugin: await loaded(kind, checkedServer(plugin as ServerTarget, file)), file };
+    }
     if (kind === 'checker')
       return { plugin: checkedCheckerPlugin(plugin as Kinds['checker']) as Kinds[K], file };
     if (kind === 'workload') return { plugin: checkedWorkload(plugin as Workload, file) as Kinds[K], file };
-    return { plugin: loaded(kind, plugin), file };
+    return { plugin: await loaded(kind, plugin), file };
   }
 
   #entries(folder: string): Map<string, string> {
