@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { resourcesYaml } from '../catalog/resources-yaml.ts';
 import type { Catalog } from '../catalog.ts';
-import { conclusionOfRun } from '../rca/conclusion/conclusion.ts';
+import { conclusionOfRun } from '../rca/conclusion/story-conclusion.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { createDirectory } from '../store/create-directory.ts';
 import { readExplainedRun } from '../store/explained-run.ts';

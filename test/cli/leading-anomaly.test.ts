@@ -10,7 +10,7 @@ import { leadingAnomaly, withLikelyCause } from '../../src/core/verdict/leading-
 import { causeOfStored } from '../../src/engine/explain/original-run.ts';
 import { worstFailure } from '../../src/engine/shrink.ts';
 import { type Anomaly, always, type CheckResult, type LogLine, TRAITS } from '../../src/index.ts';
-import { conclusionOfRun } from '../../src/rca/conclusion/conclusion.ts';
+import { conclusionOfRun } from '../../src/rca/conclusion/story-conclusion.ts';
 import { withClientAssertions } from '../../src/run/assertions.ts';
 import { Painter } from '../../src/text/painter.ts';
 import { checkLines } from '../../src/text/run.ts';

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { observe } from '../../src/engine/explain/observed-replay.ts';
 import { causeOfReplay } from '../../src/engine/explain/replay-cause.ts';
-import { conclusionOfRun } from '../../src/rca/conclusion/conclusion.ts';
+import { conclusionOfRun } from '../../src/rca/conclusion/story-conclusion.ts';
 import { NOT_MEASURED } from '../../src/rca/explain.ts';
 import { readExplainedRun, writeExplainedRun } from '../../src/store/explained-run.ts';
 import { readRun } from '../../src/store/stored-run.ts';

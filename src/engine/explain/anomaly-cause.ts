@@ -4,8 +4,8 @@ import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { originalRunText } from '../../core/scenario.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
-import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { stepDownOf } from '../../rca/conclusion/leadership.ts';
+import { conclusionOfStory } from '../../rca/conclusion/story-conclusion.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { isProcessLane } from '../../rca/lamport-diagram.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
@@ -33,7 +33,7 @@ export function causeOfAnomaly(
   const rows = timelineOf({ history, logs, faults, lostTerm: stepDownOf(input)?.term }, anomaly, others);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
   return {
-    conclusion: diagnosed?.conclusion ?? conclusionOf(input),
+    conclusion: diagnosed?.conclusion ?? conclusionOfStory(input),
     ...(diagnosed?.diagnosis && { diagnosis: diagnosed.diagnosis }),
     ...(calls && { steps: calls.steps }),
     summary: `The conclusion comes from the ${sources} of ${originalRunText(scenario)}, without experiments.`,

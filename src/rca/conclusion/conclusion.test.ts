@@ -6,8 +6,9 @@ import { expectTrueStory } from '../../../reports/testing/conclusion/true-story.
 import { Catalog } from '../../catalog.ts';
 import { clientErrorLine, noteLine } from '../../core/harness-lines.ts';
 import { History } from '../../core/history/history.ts';
-import { conclusionOf, conclusionOfRun } from './conclusion.ts';
+import { conclusionOf } from './conclusion.ts';
 import { storyOf } from './story.ts';
+import { conclusionOfRun } from './story-conclusion.ts';
 import { cutOf } from './wording/links.ts';
 import { leadingSentences } from './wording/sentences.ts';
 
