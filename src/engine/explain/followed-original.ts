@@ -41,9 +41,9 @@ export async function followOriginal(
 }
 
 /**
- * The sentences about the original run's copies, if the shrunk run shows another cause or none, or has too few
- * nodes for those copies. Without a cause of its own, a shrunk run that has lost all the faults around those
- * copies refutes the sentences.
+ * The sentences about the original run's copies, if the shrunk run shows another cause or none, or has too
+ * few nodes for those copies. Without a cause of its own, a shrunk run that has lost all the faults around
+ * those copies refutes the sentences.
  */
 export function lostCopiesCause(
   { conclusion, diagnosis, copies }: Explained['cause'],
