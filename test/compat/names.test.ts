@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { RECIPES } from '../../src/engine/search/recipes.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { baseline, COMMITS, firstOccurrence } from './baseline.ts';
 
@@ -74,6 +75,15 @@ describe.each(COMMITS)('%s', (commit) => {
   it('deployments keep their names', () => {
     expect(catalog.names('deployment')).toEqual(expect.arrayContaining(names.deployments));
   });
+});
+
+const RECIPE_NAMES = COMMITS.flatMap((commit) => {
+  const { recipes } = baseline<{ recipes?: string[] }>(commit, 'names.json');
+  return recipes === undefined ? [] : [[commit, recipes] as const];
+});
+
+it.each(RECIPE_NAMES)('the recipes of %s keep their names', (_, released) => {
+  expect(RECIPES.map(({ name }) => name)).toEqual(expect.arrayContaining(released));
 });
 
 it('every former name of a bug finds that bug, and no other', async () => {

@@ -7,6 +7,7 @@ export const RELEASES = {
   '3f510be7': 'project-3f510be7',
   '3870c82a': 'project-3870c82a',
   '3cd3832b': 'project-3cd3832b',
+  '08e85d8a': 'project-08e85d8a',
 };
 
 /** The release that is checked out in this directory. */
@@ -49,5 +50,7 @@ export function targetFacts(target) {
   const { layout, clientRole, survivesLostDisks, versions, upgradedNodes, clients, settings } = target;
   const defaults = Object.fromEntries(Object.entries(settings).map(([name, each]) => [name, each.default]));
   const workloads = Object.keys(clients);
-  return { layout, clientRole, survivesLostDisks, versions, upgradedNodes, workloads, defaults };
+  const { recoverWithinS, failoverWithinS } = target;
+  const bounds = { recoverWithinS, failoverWithinS };
+  return { layout, clientRole, survivesLostDisks, versions, upgradedNodes, workloads, defaults, bounds };
 }

@@ -91,6 +91,9 @@ function recordInterfaces() {
     nemeses: byName(listed.nemeses, ({ targets }) => Object.keys(targets)),
     checkers: byName(listed.checkers, ({ anomalies }) => Object.keys(anomalies)),
     deployments: listed.deployments.map(({ name }) => name),
+    ...(recipe.hasSearchRecipes && {
+      recipes: load('./dist/src/engine/search/recipes.js').RECIPES.map(({ name }) => name),
+    }),
   });
 }
 
@@ -107,6 +110,7 @@ async function recordFixtures() {
     keepShrunk: (run, file) => copy(path.join(project, run, 'shrunk.json'), path.join(project, file)),
   });
   cutPages();
+  replaceMachinePaths();
   copy(project, PROJECT);
   return runs;
 }
@@ -116,6 +120,16 @@ function cutPages() {
   for (const name of fs.readdirSync(project, { recursive: true }).filter((each) => each.endsWith('.html'))) {
     const file = path.join(project, name);
     fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/(?<=<\/title>\n).*/s, ''));
+  }
+}
+
+/** The stack of a crash names files by their absolute paths, which would be those of the recording machine. */
+function replaceMachinePaths() {
+  for (const entry of fs.readdirSync(project, { recursive: true, withFileTypes: true })) {
+    if (!entry.isFile()) continue;
+    const file = path.join(entry.parentPath, entry.name);
+    const text = fs.readFileSync(file, 'latin1');
+    fs.writeFileSync(file, text.replaceAll(project, '/project').replaceAll(release, '/faultline'), 'latin1');
   }
 }
 

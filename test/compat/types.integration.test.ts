@@ -21,15 +21,21 @@ const INPUTS = `AsyncClient Bug Checker CheckerPlugin CheckResult ClientProgram 
  */
 const TARGET_CASTS = ['isServerTarget', 'programTarget', 'serverTarget'];
 
-/** A result or a nemesis may name a format, a reason, a pace or a capability that was added since. */
+/** A result or a nemesis may name a format, a reason, a pace, a capability or a kind of fault that was added since. */
 const OPEN_UNIONS: Readonly<Record<string, string>> = {
   'type FormatName =': "import('faultline/checkers').FormatName",
   'type ReasonCode =': "import('faultline/testing').TestOutcome['causes'][number]['code']",
   'type Capability =': "import('faultline').Capability",
+  'type FaultKind =': "import('faultline').FaultKind",
   'readonly pace?:': "import('faultline').Scenario['pace']",
 };
 
-const CONSUMERS = ['fixtures/consumer.ts', 'fixtures/consumer-3870c82a.ts', 'fixtures/consumer-3cd3832b.ts'];
+const CONSUMERS = [
+  'fixtures/consumer.ts',
+  'fixtures/consumer-3870c82a.ts',
+  'fixtures/consumer-3cd3832b.ts',
+  'fixtures/consumer-08e85d8a.ts',
+];
 
 /** Compiles `files` inside this package, where `faultline` resolves to dist/ through package.json. */
 async function compilerErrors(files: Record<string, string>, options: object = {}): Promise<string> {
