@@ -65,6 +65,26 @@ describe('--resume', () => {
     expect((await resumeFrom('0.2.0')).outcome.valid).toBe(true);
   });
 
+  it('accepts that an upgrade has changed a bundled target, but not that the user has changed theirs', async () => {
+    const bundled = { targets: 'raft', workloads: 'register', seeds: 1, rate: 20 };
+    const project = new Project().define({}, TEST, bundled);
+    const { valid } = (await project.suite({ out: 'o' })).outcome;
+    rmSync(project.path('o/outcome.json'));
+    const head = project.read('o/suite.json').replace(/"code": "\w+"/, '"code": "other"');
+    const resumeWith = (text) => {
+      project.write('o/suite.json', text);
+      return project.suite({ out: 'o', resume: true });
+    };
+    const earlier = head.replace(/"faultline": "[^"]+"/, '"faultline": "0.2.0"');
+    await expect(resumeWith(head)).rejects.toThrow(/other code/);
+    await expect(resumeWith(earlier.replace('"userCode"', '"other"'))).rejects.toThrow(/other code/);
+    const target = project.read('target.mjs');
+    project.write('target.mjs', `${target}\n`);
+    await expect(resumeWith(earlier)).rejects.toThrow(/other code/);
+    project.write('target.mjs', target);
+    expect((await resumeWith(earlier)).outcome).toMatchObject({ valid, totals: { seeds: 3 } });
+  });
+
   it('continues an interrupted suite of the same night only', async () => {
     const project = new Project().define({}, TEST);
     const stop = new AbortController();

@@ -9,7 +9,7 @@ import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import { filesIn } from '../../core/compose-files.ts';
 import { FILES } from '../../store/run-directory.ts';
-import { modulesOf } from '../../store/scenario-modules.ts';
+import { isPluginName, modulesOf } from '../../store/scenario-modules.ts';
 import type { Acknowledgement } from './known.ts';
 import { holdsSuite } from './suite-store.ts';
 import { type Cell, inputOf } from './unit.ts';
@@ -18,6 +18,11 @@ export interface Fingerprint {
   /** The options of every cell, the budget, and the acknowledged failures. */
   readonly tests: string;
   readonly code: string;
+  /**
+   * Like `code`, but without the bundled targets, which change with every release of faultline. It is null if
+   * the suite runs no file of the user. Releases up to 0.4.0 did not store it.
+   */
+  readonly userCode?: string | null;
 }
 
 /** Of the files that git does not track, only these count; results and logs land among them. */
@@ -40,20 +45,27 @@ export async function fingerprintOf(
   catalog: Catalog,
 ): Promise<Fingerprint> {
   const files = new Set<string>();
+  const bundled = new Set<string>();
   const manifests = new Set<string>();
   for (const { target, ...rest } of cells.map(inputOf)) {
     const { file, plugin } = await catalog.target(target);
     files.add(file);
+    if (isPluginName(target)) bundled.add(file);
     if (plugin.kind === 'manifests') manifests.add(plugin.digest);
     for (const name of [...filesIn(target).slice(1), ...modulesOf(rest)]) files.add(path.resolve(name));
   }
+  const code = await codeDigest(files, manifests);
+  const userFiles = files.difference(bundled);
+  const tests = digest(JSON.stringify([budgetS, cells.map(({ work }) => work), ...acknowledged]));
+  if (userFiles.size === 0) return { tests, code, userCode: null };
+  return { tests, code, userCode: bundled.size === 0 ? code : await codeDigest(userFiles, manifests) };
+}
+
+async function codeDigest(files: ReadonlySet<string>, manifests: ReadonlySet<string>): Promise<string> {
   const projects = new Set([...files].map(projectOf));
-  return {
-    tests: digest(JSON.stringify([budgetS, cells.map(({ work }) => work), ...acknowledged])),
-    code: digest(
-      [[...files].map(fileDigest), ...manifests, await Promise.all([...projects].map(projectDigest))].join(),
-    ),
-  };
+  return digest(
+    [[...files].map(fileDigest), ...manifests, await Promise.all([...projects].map(projectDigest))].join(),
+  );
 }
 
 /** The directory of the nearest package or repository, or else that of the file. */

@@ -45,9 +45,8 @@ export function whyNotResumable(store: SuiteStore, { head, cells }: PlannedSuite
   if (partOf(store.head) !== partOf(head)) return `it is ${partOf(store.head)}, not ${partOf(head)}`;
   if (store.head.lacksShards)
     return 'it is the merge of incomplete shards, which you can resume and merge again';
-  const { faultline } = (survivesUpgrade(store, head) ? store.head : head).provenance;
   return (
-    differenceOf({ ...head, provenance: { ...head.provenance, faultline } }, store.head) ??
+    differenceOf(survivesUpgrade(store, head) ? beforeUpgrade(head, store.head) : head, store.head) ??
     store.damage() ??
     foreignResult(store, cells) ??
     unverifiable(store, cells)
@@ -61,7 +60,17 @@ export function whyNotResumable(store: SuiteStore, { head, cells }: PlannedSuite
 function survivesUpgrade(store: SuiteStore, { provenance }: SuiteHead): boolean {
   if (store.head.fingerprint === undefined) return true;
   const order = store.head.provenance.faultline.localeCompare(provenance.faultline, 'en', { numeric: true });
-  return order < 0 && isPending(store);
+  // The builds that follow 0.4.0 have its version number until the next release, but they store `userCode`.
+  const isEarlier = order < 0 || (order === 0 && store.head.fingerprint.userCode === undefined);
+  return isEarlier && isPending(store);
+}
+
+/** `head` without what an upgrade of faultline has changed: its version, and the code of the bundled targets. */
+function beforeUpgrade(head: SuiteHead, stored: SuiteHead): SuiteHead {
+  const provenance = { ...head.provenance, faultline: stored.provenance.faultline };
+  const [ours, theirs] = [head.fingerprint, stored.fingerprint];
+  const hasSameUserCode = ours && theirs && (ours.userCode === null || ours.userCode === theirs.userCode);
+  return { ...head, provenance, ...(hasSameUserCode && { fingerprint: { ...ours, code: theirs.code } }) };
 }
 
 /** It was interrupted, or some of its seeds could not be run. */

@@ -220,7 +220,7 @@ export const HEAD_FORMAT = suiteFormat<SuiteHead>(
     shard: v.nullable(v.object({ number: shardNumber, count: shardNumber })),
     cells: v.array(v.object(cell)),
     provenance,
-    fingerprint: v.optional(v.object({ tests: string, code: string })),
+    fingerprint: v.optional(v.object({ tests: string, code: string, userCode: v.nullish(string) })),
     warnings: v.optional(strings),
     acknowledged: v.optional(v.array(v.object({ failure: string, reason: string }))),
     lineCount: v.optional(count),
