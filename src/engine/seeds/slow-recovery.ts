@@ -32,6 +32,11 @@ const SILENT: readonly Capability[] = [
   'disk.crash-point',
   'process.stall',
 ];
+/**
+ * These faults make a server's own calls fail. The server then retries on a timer, whose period does not depend
+ * on how long the fault lasted: Valkey waits a minute after three failed rewrites of its AOF.
+ */
+const RETRIED: readonly Capability[] = ['disk.full', 'disk.error', 'resource.memory'];
 const SILENT_RECOVERY_S = 130;
 /** A fault lasts up to twice the interval, and exponential backoff can wait as long again after the heal. */
 const BACKOFF_RECOVERIES = [
@@ -79,10 +84,11 @@ export async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promi
   // The schedule of a recipe or a failover seed has outages that outlast sessions and leases.
   if (scenario.schedule !== undefined) return SILENT_RECOVERY_S;
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
-  const isSilent = nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need)));
+  const needs = nemeses.flatMap(({ plugin }) => plugin.needs);
+  const waitsForTimer = needs.some((need) => SILENT.includes(need) || RETRIED.includes(need));
   // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.
   const mayBeSlow = scenario.pace !== undefined || (await isShortSeed(scenario, catalog));
-  if (isServer(target) && (isSilent || mayBeSlow)) return SILENT_RECOVERY_S;
+  if (isServer(target) && (waitsForTimer || mayBeSlow)) return SILENT_RECOVERY_S;
   return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 
