@@ -33,8 +33,8 @@ const SILENT: readonly Capability[] = [
   'process.stall',
 ];
 /**
- * These faults make a server's own calls fail. The server then retries on a timer, whose period does not depend
- * on how long the fault lasted: Valkey waits a minute after three failed rewrites of its AOF.
+ * These faults make a server's own calls fail. The server then retries on a timer, whose period does not
+ * depend on how long the fault lasted: Valkey waits a minute after three failed rewrites of its AOF.
  */
 const RETRIED: readonly Capability[] = ['disk.full', 'disk.error', 'resource.memory'];
 const SILENT_RECOVERY_S = 130;
