@@ -9,13 +9,21 @@ const S = 1e9;
 const open = (host) => connect({ servers: host, reconnect: false, timeout: 2000, pingInterval: 2000 });
 async function api(nc, subject, body, options = {}) {
   const reply = (await nc.request(subject, JSON.stringify(body) ?? '', { timeout: 2000, ...options })).json();
-  if (reply.error) throw new Error(`${subject}: ${reply.error.description}`);
+  if (reply.error) throw new Error(`${subject}: ${reply.error.description}`, { cause: reply.error });
   return reply;
 }
+// The workloads repeat writes. The server rejects a repeat while it is still replicating the original.
+const DUPLICATE_IN_PROCESS = 10158;
 function publish(nc, subject, value) {
   const h = headers();
   h.set('Nats-Msg-Id', `${subject}:${value}`);
-  return api(nc, subject, value, { headers: h });
+  return api(nc, subject, value, { headers: h }).then(
+    () => ({ type: 'ok' }),
+    (error) => {
+      if (error.cause?.err_code !== DUPLICATE_IN_PROCESS) throw error;
+      return { type: 'info', error: 'crash', message: error.message };
+    },
+  );
 }
 const client =
   (perform) =>
@@ -149,11 +157,10 @@ cluster {
   clients: {
     set: client(async (nc, { f, key, value }) => {
       if (f === 'read') return { type: 'ok', value: await read(nc, key) };
-      await publish(nc, `s.${key}`, value);
-      return { type: 'ok' };
+      return publish(nc, `s.${key}`, value);
     }),
     queue: client(async (nc, { f, value }, signal) => {
-      if (f === 'enqueue') return publish(nc, 'q', value).then(() => ({ type: 'ok' }));
+      if (f === 'enqueue') return publish(nc, 'q', value);
       return dequeue(nc, signal).catch((error) => {
         if (nc.isClosed()) throw error;
         return { type: 'fail', error: 'unavailable', message: error.message };
