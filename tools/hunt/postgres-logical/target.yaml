@@ -39,6 +39,8 @@ init:
   - run: [psql, -h, '{pub.host}', -U, postgres, -c, "SET synchronous_commit = local; CREATE TABLE t (v int, pad text); CREATE PUBLICATION p FOR TABLE t; CREATE EXTENSION dblink; CREATE SERVER sub FOREIGN DATA WRAPPER dblink_fdw OPTIONS (host '{sub.host}'); CREATE USER MAPPING FOR postgres SERVER sub OPTIONS (user 'postgres')"]
   - run: [psql, -h, '{sub.host}', -U, postgres, -c, 'CREATE TABLE t (v int, pad text)']
   - run: [psql, -h, '{sub.host}', -U, postgres, -c, "CREATE SUBSCRIPTION s CONNECTION 'host={pub.host} user=postgres connect_timeout=2' PUBLICATION p WITH (streaming = parallel, synchronous_commit = local)"]
+  # Until the initial copy of the table has ended, the subscriber confirms commits that it has not applied.
+  - { run: [psql, -h, '{sub.host}', -U, postgres, -Atc, 'SELECT srsubstate FROM pg_subscription_rel'], contains: r }
 maintenance:
   checkpoint: psql -h {host} -U postgres -c CHECKPOINT
   rewrite: psql -h {host} -U postgres -c "VACUUM FULL t"

@@ -2,6 +2,7 @@
 # Promise (https://valkey.io/commands/waitaof): when WAITAOF 1 1 returns [1, 1], the connection's writes are fsynced
 # to the AOF of the primary (n1) and of the replica (n2). So both must show them, also after a power failure.
 # There is no failover, for which Valkey promises nothing. --set replicas=0 is the unsafe control.
+# A read of the replica cannot wait for a sync, so the loss of an unacknowledged add that it has shown is a false alarm.
 settings: { replicas: '1', fsync: always }
 count: 2
 starts:
