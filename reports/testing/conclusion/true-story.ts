@@ -129,6 +129,10 @@ function factClaims(fact: Fact, run: Run): Claims {
 function faultClaims(fact: FaultFact, run: Run): Claims {
   const { record, victims, leader, lastedMs, ownHit, file } = fact;
   const { f, nodes, atMs, untilMs, evidence, effectCount } = record;
+  // A fault ends with its heal, apart from the time that the heal waits for nodes.
+  const heals = [...run.history].filter((op) => op.type === 'invoke' && op.f === record.healedBy);
+  const healsMs = heals.map(({ timeNs }) => timeNs / 1e6).filter((ms) => ms >= atMs && ms <= untilMs!);
+  const endsMs = [untilMs!, untilMs! - Number(evidence.startupMs ?? 0), ...healsMs];
   const value = [...run.history]
     .filter((op) => op.type === 'invoke' && op.f === f && op.timeNs / 1e6 === atMs)
     .map((op) => Object(op.value))
@@ -149,7 +153,7 @@ function faultClaims(fact: FaultFact, run: Run): Claims {
       ? run.isMinimal || run.confirmed?.includes(record) || isTested
       : !run.isMinimal,
     leader: !leader || leaderSinceMs(leader, fact.atMs - ROUNDING_MS, run) !== undefined,
-    lastedMs: lastedMs === undefined || (lastedMs === untilMs! - atMs && untilMs! <= run.failureMs),
+    lastedMs: lastedMs === undefined || endsMs.some((ms) => lastedMs === ms - atMs && ms <= run.failureMs),
     file: !file || victims.some(hasFile),
     ownHit:
       !ownHit ||

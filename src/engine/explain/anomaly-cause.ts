@@ -1,7 +1,7 @@
 /** The cause of one anomaly, from what the directory of its run holds. */
 
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { originalRunText } from '../../core/scenario.ts';
+import { isSimulated, originalRunText } from '../../core/scenario.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { stepDownOf } from '../../rca/conclusion/leadership.ts';
@@ -33,7 +33,7 @@ export function causeOfAnomaly(
   const rows = timelineOf({ history, logs, faults, lostTerm: stepDownOf(input)?.term }, anomaly, others);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
   return {
-    conclusion: diagnosed?.conclusion ?? conclusionOfStory(input),
+    conclusion: diagnosed?.conclusion ?? conclusionOfStory({ ...input, isSimulated: isSimulated(scenario) }),
     ...(diagnosed?.diagnosis && { diagnosis: diagnosed.diagnosis }),
     ...(calls && { steps: calls.steps }),
     summary: `The conclusion comes from the ${sources} of ${originalRunText(scenario)}, without experiments.`,

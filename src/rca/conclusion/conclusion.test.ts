@@ -60,6 +60,16 @@ function conclusionText(input) {
   return sentences.join(' ');
 }
 
+it('does not count the wait of a heal as a part of its partition', () => {
+  const cut = { ...partition('12 21 23 32'), healedBy: 'stop-partition', untilMs: 3000 };
+  const input = staleRead([cut], { isSimulated: true });
+  const heal = (type, atMs) => ({ process: 'nemesis', type, f: cut.healedBy, value: {}, timeNs: atMs * 1e6 });
+  const ops = [...input.history].toSpliced(2, 0, heal('invoke', 1500), heal('info', 3000));
+  const history = History.of(ops.map(({ index: _, ...op }) => op));
+  const anomaly = { ...input.anomaly, ops: [4, 6], detail: { shape: 'returned', last: 6 } };
+  expect(conclusionText({ ...input, history, anomaly })).toContain('at 0.500 s for 1 s');
+});
+
 it('is about the write that the checker calls missed, and not about a later one', () => {
   const history = historyOf([
     { process: 0, f: 'write', value: 3, fromMs: 0, toMs: 10 },

@@ -23,6 +23,7 @@ export interface ConclusionInput {
   readonly anomaly: Anomaly;
   /** Empty for a history file, whose faults and times are unknown. */
   readonly nodes: readonly string[];
+  readonly isSimulated?: boolean | undefined;
   readonly outages?: readonly NodeOutage[] | undefined;
   readonly leaderships?: readonly LeaderPeriod[] | undefined;
   readonly actions?: readonly ProgramAction[] | undefined;

@@ -1,6 +1,7 @@
 /** Chooses the faults that a conclusion names. It singles one out only if the evidence does. */
 
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { withoutHealWaits } from '../../core/faults/heal-waits.ts';
 import { firstHitOf } from '../../core/faults/protocol-step.ts';
 import { stallHitsOf } from '../../core/faults/thread-stall.ts';
 import type { History } from '../../core/history/history.ts';
@@ -179,8 +180,11 @@ function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): Faul
   } as const;
   const hit = firstHitOf(record) ?? stallHitsOf(record)[0];
   if (hit !== undefined) return { ...fact, atMs: hit.atMs };
-  if (record.evidence.crashed === undefined || untilMs === null)
-    return { ...fact, lastedMs: untilMs !== null && untilMs < scope.untilMs ? untilMs - atMs : undefined };
+  if (record.evidence.crashed === undefined || untilMs === null) {
+    const [undone] = withoutHealWaits([record], input.history, input.isSimulated === true);
+    const endMs = undone!.untilMs ?? Infinity;
+    return { ...fact, lastedMs: endMs < scope.untilMs ? endMs - atMs : undefined };
+  }
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const crashesMs = endsMsOf(victims, input).filter((ms) => ms >= atMs && ms <= untilMs);
   return { ...fact, atMs: crashesMs.at(-1) ?? untilMs, isTimeBound: new Set(crashesMs).size !== 1 };

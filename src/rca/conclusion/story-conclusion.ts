@@ -3,6 +3,7 @@
  * analysis of recorded calls, which takes long to load.
  */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { isSimulated } from '../../core/scenario.ts';
 import { anomalyOrigin, leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { hasLostWitness } from '../../core/verdict/lost-witness.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
@@ -37,7 +38,8 @@ export function conclusionOfRun({
   const isIncomplete = causes.some(({ code }) => code === 'incomplete');
   if (isIncomplete && hasLostWitness(anomaly, history)) return [];
   const [nodes, leaderships] = [nodesOfScenario(scenario), evidence?.leaderships];
-  return conclusionOfStory({ history, logs, faults, outages, leaderships, results, anomaly, nodes });
+  const run = { history, logs, faults, outages, leaderships, results, anomaly, nodes };
+  return conclusionOfStory({ ...run, isSimulated: isSimulated(scenario) });
 }
 
 export function withCompleteFaults(input: ConclusionInput): ConclusionInput {
