@@ -17,6 +17,9 @@ import { causeOfReplay } from './replay-cause.ts';
 import { storeCause } from './stored-cause.ts';
 
 const EXACT_REPLAY = 'a replay of the failing run up to its anomaly';
+const DIVERGED_NOTICE =
+  'the copies of the write in the original run are not known, because each replay with another value ' +
+  'took another course';
 
 /** Stores the cause with its report. Undefined if the copies do not show the cause. */
 export async function followOriginal(
@@ -26,7 +29,8 @@ export async function followOriginal(
   context: Context,
 ): Promise<Explained | undefined> {
   tracker.phase('following the value');
-  const replay = await withFinding(await withMask(recorded, prefix, context.catalog), prefix, record);
+  const masked = await withMask(recorded, prefix, context.catalog);
+  const replay = await withFinding(masked, prefix, record, () => context.observer.note(DIVERGED_NOTICE));
   if (!isDecisive(replay.finding, diagnosis)) return undefined;
   const run = { smallest: prefix, pairs, isMinimal: false };
   const cause = {

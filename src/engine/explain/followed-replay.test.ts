@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Catalog } from '../../catalog.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
 import { withFinding } from './followed-replay.ts';
@@ -12,13 +12,13 @@ const smallest = JSON.parse(
 );
 const record = (run) => observe(run, catalog, { hasActions: true });
 
-async function causeWith(recorder) {
-  const replay = await withFinding(await record(smallest), smallest, recorder);
+async function causeWith(recorder, onDiverged) {
+  const replay = await withFinding(await record(smallest), smallest, recorder, onDiverged);
   return causeOfReplay({ smallest, pairs: [], isMinimal: true }, replay, NOT_MEASURED, catalog);
 }
 
 it('follows a value through a program on Env, and cites the line that served the read', async () => {
-  const { conclusion, copies } = await causeWith(record);
+  const { conclusion, copies } = await causeWith(record, () => expect.unreachable());
   expect(conclusion[0]).toMatch(/^The former leader n\d served a read/);
   expect(conclusion.join(' ')).toMatch(
     /without hearing from another node \(server\.ts:\d+, called from reads\.ts/,
@@ -29,10 +29,12 @@ it('follows a value through a program on Env, and cites the line that served the
 
 it('tries three other values, and claims nothing if each changes the course of the run', async () => {
   const names = [];
+  const onDiverged = vi.fn();
   const { conclusion, copies } = await causeWith((run) => {
     names.push(JSON.stringify(run.plan.ops));
     return record({ ...run, scenario: { ...run.scenario, seed: run.scenario.seed + 1 } });
-  });
+  }, onDiverged);
+  expect(onDiverged).toHaveBeenCalledOnce();
   expect(new Set(names).size).toBeGreaterThanOrEqual(3);
   expect(copies).toBeUndefined();
   expect(conclusion.join(' ')).not.toContain('The former leader');

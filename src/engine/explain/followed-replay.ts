@@ -13,13 +13,14 @@ export async function withFinding(
   replay: ObservedReplay,
   reproduction: Reproduction,
   record: Recorder,
+  onDiverged?: () => void,
 ): Promise<ObservedReplay> {
   const { anomaly, lines: logs } = replay;
   if (anomaly === undefined) return replay;
   const run = { ...replay, anomaly, logs, nodes: nodesOfScenario(reproduction.scenario) };
   const mayHaveFailover = leaderTermsOf(run).length > 1;
   if (!mayHaveFailover && !mayNeedCopies(diagnose({ ...run, unshrunk: unshrunkRun(replay) }))) return replay;
-  return { ...replay, finding: await followValue(reproduction, run, record) };
+  return { ...replay, finding: await followValue(reproduction, run, record, onDiverged) };
 }
 
 /** The innermost line is often in a callback or a helper, so its caller is cited too. */

@@ -34,11 +34,15 @@ export type FollowedRun = RecordedActions &
 const NAMES_MAX = 3;
 const REPLAYS_MAX = 6;
 
-/** `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. */
+/**
+ * `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. If that is
+ * because the other values have changed the course of the run, `onDiverged` is called.
+ */
 export async function followValue(
   reproduction: Reproduction,
   run: FollowedRun,
   record: Recorder,
+  onDiverged?: () => void,
 ): Promise<Finding | undefined> {
   const suspects = suspectedWrites(run.history, run.anomaly);
   if (suspects.length === 0) return undefined;
@@ -50,6 +54,7 @@ export async function followValue(
     const path = await experiments.pathOf(evidence);
     return findingOf(evidence, path, leaderTermsOf({ ...run, leaderships: experiments.leaderships }));
   }
+  if (experiments.hasDiverged) onDiverged?.();
   return undefined;
 }
 
@@ -60,6 +65,8 @@ export function leaderTermsOf(run: FollowedRun): NodeSpan[] {
 class Experiments {
   /** Those of the longest replay that has taken the same course. */
   leaderships: Replay['leaderships'];
+  /** The last replay with another value has taken another course before the observer completed. */
+  hasDiverged = false;
   readonly #reproduction: Reproduction;
   readonly #run: FollowedRun;
   readonly #record: Recorder;
@@ -80,8 +87,8 @@ class Experiments {
   async follow(suspect: Suspect): Promise<Evidence | undefined> {
     for await (const [trail] of this.#replays(this.#renaming.ofValue(suspect, suspect.isId))) {
       const evidence = evidenceOf(suspect, trail);
-      if (evidence !== undefined || trail.differences.end > lastMomentOf(trail, suspect.observer))
-        return evidence;
+      this.hasDiverged = trail.differences.end <= lastMomentOf(trail, suspect.observer);
+      if (evidence !== undefined || !this.hasDiverged) return evidence;
     }
     return undefined;
   }
