@@ -123,7 +123,9 @@ function cutPages() {
   }
 }
 
-/** The stack of a crash names files by their absolute paths, which would be those of the recording machine. */
+/**
+ * The stack of a crash names files by their absolute paths, which would be those of the recording machine.
+ */
 function replaceMachinePaths() {
   for (const entry of fs.readdirSync(project, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;

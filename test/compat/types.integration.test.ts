@@ -21,7 +21,10 @@ const INPUTS = `AsyncClient Bug Checker CheckerPlugin CheckResult ClientProgram 
  */
 const TARGET_CASTS = ['isServerTarget', 'programTarget', 'serverTarget'];
 
-/** A result or a nemesis may name a format, a reason, a pace, a capability or a kind of fault that was added since. */
+/**
+ * A result or a nemesis may name a format, a reason, a pace, a capability or a kind of fault that was added
+ * since.
+ */
 const OPEN_UNIONS: Readonly<Record<string, string>> = {
   'type FormatName =': "import('faultline/checkers').FormatName",
   'type ReasonCode =': "import('faultline/testing').TestOutcome['causes'][number]['code']",

@@ -65,7 +65,10 @@ function survivesUpgrade(store: SuiteStore, { provenance }: SuiteHead): boolean 
   return isEarlier && isPending(store);
 }
 
-/** `head` without what an upgrade of faultline has changed: its version, and the code of the bundled targets. */
+/**
+ * `head` without what an upgrade of faultline has changed: its version, and the code of the bundled
+ * targets.
+ */
 function beforeUpgrade(head: SuiteHead, stored: SuiteHead): SuiteHead {
   const provenance = { ...head.provenance, faultline: stored.provenance.faultline };
   const [ours, theirs] = [head.fingerprint, stored.fingerprint];

@@ -35,8 +35,8 @@ const NAMES_MAX = 3;
 const REPLAYS_MAX = 6;
 
 /**
- * `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. If that is
- * because the other values have changed the course of the run, `onDiverged` is called.
+ * `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. If that
+ * is because the other values have changed the course of the run, `onDiverged` is called.
  */
 export async function followValue(
   reproduction: Reproduction,
