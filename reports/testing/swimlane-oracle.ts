@@ -8,6 +8,7 @@ import { isTime, type PlainOp, serversOf } from './plain-ops.ts';
 import { isRuledOut } from './red-oracle.ts';
 import { findableValues } from './register-oracle.ts';
 import { expectTrueSummary } from './summary-oracle.ts';
+import { namesVictims } from './victims-oracle.ts';
 
 interface Drawn {
   readonly box: Box;
@@ -129,9 +130,14 @@ function checkFaults(drawn: readonly Drawn[], drawing: Drawing, { faults }: Subj
           isInPlace(box.bar.x, fault.atMs / 1000, drawn) &&
           (fault.untilMs === fault.atMs || isInPlace(endOf(box), (fault.untilMs ?? Infinity) / 1000, drawn)),
       );
-      const nodes = matching.flatMap((fault) => fault.nodes);
+      const exact = matching.find((fault) => namesVictims(of ?? '', fault));
+      const ends = exact?.links?.flat() ?? [];
+      const isBridge = ends.length > 0 && !ends.some((node) => exact!.nodes.includes(node));
+      const nodes = isBridge ? ends : matching.flatMap((fault) => fault.nodes);
+      // Simultaneous faults share one bar, which names the nodes of all of them.
       const named = of?.replace(/ and \d+ more$/, '').split(', ') ?? [];
-      check(matching.length > 0 && named.every((node) => nodes.includes(node)), box.text);
+      const isMerged = matching.length > 0 && named.every((node) => nodes.includes(node));
+      check(exact !== undefined || isMerged, box.text);
       return { bar: box.bar, nodes };
     });
   for (const { name, shades } of drawing.lanes)

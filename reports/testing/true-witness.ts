@@ -10,6 +10,7 @@ import { expectTruePicture } from './picture-oracles.ts';
 import { isTime } from './plain-ops.ts';
 import { expectGrammatical, expectTrueSentence } from './sentence-oracle.ts';
 import { checkCaption, expectTrueSwimlanes } from './swimlane-oracle.ts';
+import { namesVictims } from './victims-oracle.ts';
 
 /** Throws at the first false statement. Returns the names of the picture oracles that it used. */
 export function expectTrueWitness(witness: Witness, facts: Facts): string[] {
@@ -98,12 +99,13 @@ function expectTrueFaults(witness: Witness, { faults, anomaly, ops }: Facts): vo
   expect(healed.some((fault) => fault.untilMs! >= lastMs && describes(earlierFault, fault))).toBe(true);
 }
 
-function describes(text: string, { nemesis, nodes, atMs, untilMs, effectCount }: FaultRecord): boolean {
+function describes(text: string, fault: FaultRecord): boolean {
+  const { nemesis, atMs, untilMs, effectCount } = fault;
   const [, name, of = '', from, healed] =
     /^(\S+)(?: of (.*))? from ([\d.]+) s, (?:healed at ([\d.]+)|active at the end)/.exec(text)!;
   return (
     name === nemesis &&
-    (of.split(', ').sort().join() === nodes.toSorted().join() || of.endsWith(' more')) &&
+    namesVictims(of, fault) &&
     isTime(from!, atMs / 1000) &&
     (untilMs === null ? healed === undefined : isTime(healed!, untilMs / 1000)) &&
     text.endsWith('(no proven effect)') === (effectCount === 0)
