@@ -69,7 +69,7 @@ export function sparesNodes({ nodes, links = [] }: Pick<FaultRecord, 'nodes' | '
   return nodes.length > 0 && links.length > 0 && !links.flat().some((end) => nodes.includes(end));
 }
 
-/** The nodes that a reader is told the fault has hit. */
+/** The nodes that the fault has hit. For a bridge partition, they are the ends of its cut links. */
 export function hitNodes(fault: Pick<FaultRecord, 'nodes' | 'links'>): readonly NodeId[] {
   return sparesNodes(fault) ? [...new Set(fault.links!.flat())] : fault.nodes;
 }

@@ -66,7 +66,8 @@ export function faultFacts(
     ((firstHitOf(record) ?? stallHitsOf(record)[0])?.atMs ?? 0) <= scope.untilMs;
   const records = injected.filter((each) => isMinimal || hasActed(each));
   if (records.length === 0) return { facts: [], candidates: [] };
-  const all = records.map((record) => factOf(record, input, scope));
+  const undone = withoutHealWaits(records, input.history, input.isSimulated === true);
+  const all = records.map((record, i) => factOf(record, undone[i]!.untilMs ?? Infinity, input, scope));
   const withContext = (named: readonly FaultFact[]): FaultFact[] =>
     named.map((fact) => ({
       ...fact,
@@ -166,7 +167,8 @@ function followsResponse(
   return isOfServer && gapMs >= -IN_FLIGHT_MS && gapMs <= COINCIDENT_MS;
 }
 
-function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): FaultFact {
+/** `undoneMs` is the end of the fault, without the time for which its heal has waited for nodes. */
+function factOf(record: FaultRecord, undoneMs: number, input: ConclusionInput, scope: Scope): FaultFact {
   const { atMs, untilMs } = record;
   const victims = victimsOf(record);
   const value = injectedValue(input.history, record);
@@ -180,11 +182,8 @@ function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): Faul
   } as const;
   const hit = firstHitOf(record) ?? stallHitsOf(record)[0];
   if (hit !== undefined) return { ...fact, atMs: hit.atMs };
-  if (record.evidence.crashed === undefined || untilMs === null) {
-    const [undone] = withoutHealWaits([record], input.history, input.isSimulated === true);
-    const endMs = undone!.untilMs ?? Infinity;
-    return { ...fact, lastedMs: endMs < scope.untilMs ? endMs - atMs : undefined };
-  }
+  if (record.evidence.crashed === undefined || untilMs === null)
+    return { ...fact, lastedMs: undoneMs < scope.untilMs ? undoneMs - atMs : undefined };
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const crashesMs = endsMsOf(victims, input).filter((ms) => ms >= atMs && ms <= untilMs);
   return { ...fact, atMs: crashesMs.at(-1) ?? untilMs, isTimeBound: new Set(crashesMs).size !== 1 };
