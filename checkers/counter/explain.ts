@@ -98,13 +98,16 @@ export function explainInterval(
       `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before} ` +
       `and ${totalText(between, when)}, ` +
       `so a change of ${remainder} is unexplained`,
-    mismatch: wrongValue(
-      resultSubject(history, later.index),
-      uncertain.length === 0
-        ? valueSide(certain)
-        : `${certain} plus any subset of ${counted(uncertain.length, 'concurrent or indeterminate add')}`,
-      later.value,
-    ),
+    mismatch: {
+      ...wrongValue(
+        resultSubject(history, later.index),
+        uncertain.length === 0
+          ? valueSide(certain)
+          : `${certain} plus any subset of ${counted(uncertain.length, 'concurrent or indeterminate add')}`,
+        later.value,
+      ),
+      ...(isFirst ? {} : { ops: [earlier.index] }),
+    },
     steps,
     ops: inOrder(
       [...(isFirst ? [] : [earlier]), later, ...adds.slice(0, LISTED_MAX)].map(({ index }) => index),

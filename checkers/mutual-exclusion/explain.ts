@@ -33,14 +33,14 @@ export function explainOverlap({ history, overlap, permits }: Overlap): Omit<Ano
     overlap.map(({ acquire }) => history.processAt(acquire) as number),
     at(last.from),
   );
+  const releases = overlap.flatMap(({ release }) => (release === NONE ? [] : [release]));
   const allowed = permits === 1 ? 'one' : String(permits);
   return {
     message: `${keyPrefix(key)}${holders}, and only ${allowed} can hold it at a time`,
-    mismatch: outOfRange(
-      `the number of holds of the lock at ${at(last.from)}`,
-      { max: permits },
-      overlap.length,
-    ),
+    mismatch: {
+      ...outOfRange(`the number of holds of the lock at ${at(last.from)}`, { max: permits }, overlap.length),
+      ...(releases.length > 0 && { ops: releases }),
+    },
     steps: [...steps, `So at ${at(last.from)} it was held ${timesText(overlap.length)}.`],
     ops: inOrder(overlap.map(({ acquire }) => acquire)),
     ...(key === undefined ? {} : { key }),

@@ -52,6 +52,7 @@ describe('a lock', () => {
         type: 'too-many-holders',
         mismatch: {
           subject: 'the number of holds of the lock at 0.015 s',
+          ops: [4, 6],
           expected: { kind: 'range', max: 1 },
           observed: { kind: 'value', value: 2 },
         },

@@ -245,11 +245,12 @@ function plainScene(
   { summaries, wrongOps = [] }: Explanation,
 ): Scene {
   const labels = labelsOf(anomaly);
+  const cited = citedOps(anomaly).filter((op) => invocations.includes(op));
   // A message that quotes one of many operations quotes the first. A note would take the room of one mark.
   const ops =
     invocations.length === MARKS_MAX + 1
       ? invocations
-      : mostRelevant([invocations[0]!, ...invocations.toReversed()]).ops;
+      : mostRelevant([invocations[0]!, invocations.at(-1)!, ...cited, ...invocations.toReversed()]).ops;
   const marks = ops.map((op): Mark => {
     const key = shownKey(history, op);
     const otherKey = key !== undefined && key !== anomaly.key && `key ${plainText(key)}`;
