@@ -5,11 +5,16 @@ import type { PlainOp } from './plain-ops.ts';
 /** The search takes time exponential in the number of operations. */
 const OPS_MAX = 16;
 
+/** A rejected `cas` has seen that the register held another value than the one that it needs. */
+function isRejected({ f, outcome, error }: PlainOp): boolean {
+  return f === 'cas' && outcome === 'fail' && error === 'precondition-failed';
+}
+
 /** For the history up to the response of `last`. Undefined unless that is a short history of a register. */
 export function findableValues(last: PlainOp, onKey: readonly PlainOp[]): unknown[] | undefined {
-  const isDone = (op: PlainOp): boolean => op.outcome === 'ok' && op.end <= last.end;
+  const isDone = (op: PlainOp): boolean => (op.outcome === 'ok' || isRejected(op)) && op.end <= last.end;
   const ops = onKey.filter(
-    (op) => op.index < last.end && op.outcome !== 'fail' && (op.f !== 'read' || isDone(op)),
+    (op) => op.index < last.end && (isDone(op) || (op.outcome !== 'fail' && op.f !== 'read')),
   );
   if (ops.length > OPS_MAX || !ops.every(({ f }) => ['read', 'write', 'cas'].includes(f))) return undefined;
   const [values, visited] = [new Map<string, unknown>(), new Set<string>()];
@@ -24,8 +29,9 @@ export function findableValues(last: PlainOp, onKey: readonly PlainOp[]): unknow
       const [needs, sets] =
         op.f === 'cas' ? (op.value as unknown[]) : op.f === 'read' ? [op.output, state] : [state, op.value];
       const others = left.filter((other) => other !== op);
-      if (op === last) extend(others, sets, [state]);
-      else if (isEqual(needs ?? null, state)) extend(others, sets, found);
+      const next = isRejected(op) ? state : sets;
+      if (op === last) extend(others, next, [state]);
+      else if (isEqual(needs ?? null, state) !== isRejected(op)) extend(others, next, found);
     }
   }
   extend(ops, null, []);

@@ -34,6 +34,27 @@ function isSilent({ says, ops, faults }: Subject, f?: string): boolean {
   );
 }
 
+/** In the stated period no fault was active, and every poll that succeeded only repeated earlier messages. */
+function isDrainStalled({ says, ops, faults }: Subject): boolean {
+  const [lengthS, fromS, failureCount] = says<[number, number, number]>(
+    /for (\S+) s from (\S+) s on, and (\d+) attempts/,
+  );
+  const messagesOf = ({ output }: PlainOp): string[] =>
+    (output as [string, Record<string, unknown[]>][])
+      .flatMap(([f, byKey]) => (f === 'poll' ? Object.entries(byKey) : []))
+      .flatMap(([key, list]) => list.map((each) => JSON.stringify([key, each])));
+  const polls = withF(ops.all, 'poll').filter(isOk);
+  const earlier = new Set(polls.filter(({ toS }) => toS! <= fromS + ROUNDING_S).flatMap(messagesOf));
+  const later = polls.filter(({ toS }) => toS! > fromS + ROUNDING_S).map(messagesOf);
+  const failures = ops.all.filter((op) => !isOk(op) && (op.toS ?? Infinity) >= fromS - ROUNDING_S);
+  return (
+    later.every((messages) => messages.length > 0 && messages.every((each) => earlier.has(each))) &&
+    failures.length >= failureCount &&
+    failures.at(-1)!.fromS >= fromS + lengthS - ROUNDING_S &&
+    faults.every(({ untilMs }) => (untilMs ?? Infinity) <= 1000 * (fromS + ROUNDING_S))
+  );
+}
+
 function isLogged({ logs, says }: Subject, pattern: RegExp, holds: (text: string) => boolean): boolean {
   const [node, atS] = says<[string, number]>(pattern);
   return logs.some(
@@ -87,7 +108,10 @@ const LIVENESS: Claims = {
     return faults.length === 0 && own.length === all && !own.some(isOk);
   },
   Unavailable: (subject) => isSilent(subject),
-  'Partly unavailable': (subject) => isSilent(subject, subject.says<[string]>(/^(\S+) got no/)[0]),
+  'Partly unavailable'(subject) {
+    const [what] = subject.says<[string]>(/^(the final polls|\S+) got no/);
+    return what === 'the final polls' ? isDrainStalled(subject) : isSilent(subject, what);
+  },
   'Acknowledged data cannot be read'({ says, ops, anomaly }) {
     const [sinceS] = says<[number]>(/failed from (\S+) s/);
     const keys = (anomaly.detail as { unreadableKeys: unknown[] }).unreadableKeys;
