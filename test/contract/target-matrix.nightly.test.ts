@@ -9,6 +9,12 @@ import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
 import { possibleNemeses } from './possible-nemeses.ts';
 
+/**
+ * All faults together can keep a system down throughout. The pause between them lets it acknowledge writes,
+ * which the later faults could lose.
+ */
+const WITH_RESPITE = { timeLimitS: 20, quiet: { lengthS: 5, everyS: 12 } };
+
 const catalog = new Catalog();
 const table = await Promise.all(
   catalog.names('target').map(async (name) => {
@@ -31,7 +37,7 @@ describe.each(table)('target %s', (name, target, nemeses) => {
       nemesisIntervalS: 1,
       timeLimitS: 15,
       // Full load only with all faults combined, because load determines the cost of a run.
-      ...(nemesis === 'all' ? {} : { rate: 50 }),
+      ...(nemesis === 'all' ? WITH_RESPITE : { rate: 50 }),
       seed: 1,
     };
     const { causes, counts, results } = await run({
