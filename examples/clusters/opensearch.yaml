@@ -16,8 +16,8 @@ files:
       node.store.allow_mmap: false, bootstrap.system_call_filter: false }
 environment:
   { OPENSEARCH_PATH_CONF: '{data}/config', OPENSEARCH_TMPDIR: '{data}', OPENSEARCH_JAVA_OPTS: -Xms256m -Xmx256m -XX:+UseParallelGC -XX:TieredStopAtLevel=1 }
-# The package has no bundled JDK, but conda installs one in the same prefix.
-run: [sh, -c, 'ulimit -n 65536; JAVA_HOME=$(dirname $(realpath $(which opensearch)))/../../.. exec opensearch $1', sh, '{bootstrap}']
+# The launcher looks for its scripts beside itself, so links to it are resolved. The package has no bundled JDK, but conda installs one in the same prefix.
+run: [sh, -c, 'ulimit -n 65536; launcher=$(realpath $(which opensearch)); JAVA_HOME=$(dirname $launcher)/../../.. exec $launcher $1', sh, '{bootstrap}']
 ports: [9200, 9300]
 readyTimeoutS: 120
 leader: { request: 'GET /_cat/cluster_manager?local=true&h=node', contains: '{id}' }
