@@ -272,6 +272,7 @@ export {
   originalRunText,
   type QuietWindows,
   type Scenario,
+  shrunkNodeCountOf,
 } from './core/scenario.ts';
 export {
   type ChosenSetting,

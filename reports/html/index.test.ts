@@ -367,6 +367,17 @@ describe('the first screen', () => {
     expect([page.textOf('.hero .expected b'), page.textOf('.hero .observed b')]).toEqual(['"<u>"', '3']);
   });
 
+  it('says with how many nodes a shrunk run needs no fault', async () => {
+    const conclusion = ['A client saw it.'];
+    const explained = { ...smaller, ...smaller.result, faults: [], shrunkNodeCount: 1 };
+    const page = await openPage({ ...original, cause: { ...cause, conclusion }, explained });
+    expect(page.textOf('.hero h1 small')).toContain('with 1 node, needs no fault');
+    const scenario = { ...original.result.scenario, nodes: 2, file: 'shrunk.json' };
+    const result = { ...original.result, scenario, faults: [] };
+    const replayed = await openPage({ ...original, result, conclusion });
+    expect(replayed.textOf('.hero h1 small')).toContain('with 2 nodes, needs no fault');
+  });
+
   it('with the explanation of an earlier release, describes its own run', async () => {
     const page = await openPage({ ...original, cause });
     expect(page.textOf('.hero .symptom')).toBe('From the history.');

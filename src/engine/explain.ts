@@ -2,7 +2,9 @@
  * Explains a failing simulated run. Shrinking yields the conclusion; counterfactuals and then fault
  * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
  */
+
 import { quoted } from '../core/escaping/shell-word.ts';
+import { shrunkNodeCountOf } from '../core/scenario.ts';
 import {
   type Explanation,
   explain as explanationOf,
@@ -110,7 +112,8 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     );
     // A conclusion from experiments that were cut short would replace one that is known.
     if ((followed !== undefined || hasCopies) && signal.aborted) return null;
-    return new Investigation(request, session, { ...replay, tookMs, followed }, context);
+    const shrunkNodeCount = shrunkNodeCountOf(shrinking.smallest.scenario, shrinking.original.scenario);
+    return new Investigation(request, session, { ...replay, shrunkNodeCount, tookMs, followed }, context);
   };
   let early: ExplainedShrunk | undefined;
   const onInterim = async (shrinking: Shrinking, session: ShrinkSession): Promise<void> => {

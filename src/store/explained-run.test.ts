@@ -9,7 +9,7 @@ const dir = mkdtempSync(join(tmpdir(), 'faultline-explained-'));
 afterAll(() => rmSync(dir, { recursive: true }));
 const { history, logs, result } = sampleRun({ valid: true, opCount: 50 });
 const outages = [{ node: 'n1', fromMs: 1, untilMs: null }];
-const run = { history, logs, outages, faults: result.faults, results: result.results };
+const run = { history, logs, outages, shrunkNodeCount: 1, faults: result.faults, results: result.results };
 
 it('reads what it has written, and nothing once that is removed', () => {
   writeExplainedRun(dir, run);

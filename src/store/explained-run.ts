@@ -17,11 +17,11 @@ import { EXPLAINED_RUN_FORMAT } from './run-formats.ts';
 import { readStored, storedText } from './stored-json.ts';
 
 export function writeExplainedRun(dir: string, run: ExplainedRun): void {
-  const { results, faults, outages, leaderships, logs } = run;
+  const { results, faults, outages, leaderships, shrunkNodeCount, logs } = run;
   const encoder = new OpEncoder();
   const history = Array.from(run.history, (op) => encoder.line(op).trimEnd());
   const { accesses, notation } = run.history;
-  const ofResult = { results, faults, outages, leaderships };
+  const ofResult = { results, faults, outages, leaderships, shrunkNodeCount };
   const text = storedText('explanation', { ...ofResult, history, accesses, notation, logs });
   writeContained(dir, FILES.explainedRun, text);
 }

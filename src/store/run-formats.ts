@@ -623,6 +623,7 @@ export const EXPLAINED_RUN_FORMAT: StoredFormat<StoredExplainedRun> = {
   schema: v.object({
     ...v.pick(result, ['results', 'faults', 'outages']).entries,
     leaderships,
+    shrunkNodeCount: v.optional(number),
     history: strings,
     accesses,
     notation: v.optional(string),

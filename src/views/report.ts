@@ -45,6 +45,8 @@ export interface SuiteLinks {
 export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
   Pick<RunResult, 'faults' | 'results' | 'outages'> & {
     readonly leaderships?: readonly LeaderPeriod[] | undefined;
+    /** The number of its nodes, if the run before shrinking may have had more. */
+    readonly shrunkNodeCount?: number | undefined;
   };
 
 /** What `explain` found. */

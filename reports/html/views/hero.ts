@@ -23,6 +23,7 @@ import {
   originalRunText,
   probesOf,
   quoted,
+  shrunkNodeCountOf,
   slowRecoveryText,
   TYPE,
   warningsBesideSlowRecovery,
@@ -76,13 +77,15 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
   const { faults } = isOfAnotherRun ? input.explained! : result;
   const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   const needsNoFault = sentences.length > 0 && faults.length === 0 && source === undefined;
+  const nodeCount = isOfAnotherRun ? input.explained!.shrunkNodeCount : shrunkNodeCountOf(result.scenario);
+  const condition = nodeCount === undefined ? '' : `with ${plural(nodeCount, 'node')}, `;
   const { counts, extent } = frequencyOf(input, witness, isOfAnotherRun);
   return {
     verdict: verdictLabel(result.valid),
     headline,
     symptom: sentences.at(-1) ?? null,
     conclusion: sentences.slice(0, -1),
-    remarks: [...counts, ...(needsNoFault ? ['needs no fault'] : [])].join('; '),
+    remarks: [...counts, ...(needsNoFault ? [`${condition}needs no fault`] : [])].join('; '),
     extent,
     isOfAnotherRun,
     originalRun: originalRunText(result.scenario),

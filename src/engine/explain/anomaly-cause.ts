@@ -1,7 +1,7 @@
 /** The cause of one anomaly, from what the directory of its run holds. */
 
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { isSimulated, originalRunText } from '../../core/scenario.ts';
+import { isSimulated, originalRunText, type Scenario, shrunkNodeCountOf } from '../../core/scenario.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { stepDownOf } from '../../rca/conclusion/leadership.ts';
@@ -16,11 +16,13 @@ import type { Explained } from '../../views/explained.ts';
 
 type CheckedRun = Pick<StoredRun, 'dir' | 'history' | 'logs' | 'result'>;
 
+/** For a rerun, `original` is the scenario before shrinking. */
 export function causeOfAnomaly(
   { dir, history, logs, result }: CheckedRun,
   anomaly: Anomaly,
   others: ComparedLogs = { failing: [], passing: [] },
   confirmed: readonly FaultRecord[] = [],
+  original?: Scenario,
 ): Explained['cause'] {
   const { scenario, faults, outages, results, evidence } = result!;
   const calls = readWitnessCalls(dir, anomaly.message);
@@ -29,11 +31,13 @@ export function causeOfAnomaly(
   const sources =
     calls === undefined ? 'history, faults and logs' : 'history, faults, logs and recorded calls';
   const [nodes, leaderships] = [nodesOfScenario(scenario), evidence?.leaderships];
-  const input = { history, logs, faults, outages, leaderships, results, anomaly, confirmed, nodes };
+  const run = { history, logs, faults, outages, leaderships, results, anomaly, confirmed, nodes };
+  const shrunkNodeCount = shrunkNodeCountOf(scenario, original);
+  const input = { ...run, shrunkNodeCount, isSimulated: isSimulated(scenario) };
   const rows = timelineOf({ history, logs, faults, lostTerm: stepDownOf(input)?.term }, anomaly, others);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
   return {
-    conclusion: diagnosed?.conclusion ?? conclusionOfStory({ ...input, isSimulated: isSimulated(scenario) }),
+    conclusion: diagnosed?.conclusion ?? conclusionOfStory(input),
     ...(diagnosed?.diagnosis && { diagnosis: diagnosed.diagnosis }),
     ...(calls && { steps: calls.steps }),
     summary: `The conclusion comes from the ${sources} of ${originalRunText(scenario)}, without experiments.`,

@@ -1,5 +1,7 @@
 /** Explains a server's original run by the copies of its value, in a few replays and without shrinking. */
+
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { shrunkNodeCountOf } from '../../core/scenario.ts';
 import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { faultNoun } from '../../rca/conclusion/wording/faults.ts';
 import { isDecisive } from '../../rca/copies/conclusion.ts';
@@ -29,7 +31,8 @@ export async function followOriginal(
   context: Context,
 ): Promise<Explained | undefined> {
   tracker.phase('following the value');
-  const masked = await withMask(recorded, prefix, context.catalog);
+  const shrunkNodeCount = shrunkNodeCountOf(stored.scenario);
+  const masked = { ...(await withMask(recorded, prefix, context.catalog)), shrunkNodeCount };
   const replay = await withFinding(masked, prefix, record, () => context.observer.note(DIVERGED_NOTICE));
   if (!isDecisive(replay.finding, diagnosis)) return undefined;
   const run = { smallest: prefix, pairs, isMinimal: false };

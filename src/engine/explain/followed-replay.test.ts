@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { Catalog } from '../../catalog.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
 import { withFinding } from './followed-replay.ts';
-import { observe } from './observed-replay.ts';
+import { explainedRunOf, observe } from './observed-replay.ts';
 import { causeOfReplay } from './replay-cause.ts';
 
 const catalog = new Catalog();
@@ -25,6 +25,15 @@ it('follows a value through a program on Env, and cites the line that served the
   );
   const { node } = copies.marks.find(({ kind }) => kind === 'bad-read');
   expect(copies.lanes.find((lane) => lane.node === node).leader).not.toEqual([]);
+});
+
+it('says with how many nodes a followed failure needs no fault', async () => {
+  const followed = await withFinding(await record(smallest), smallest, record);
+  const replay = { ...followed, faults: [], shrunkNodeCount: 3 };
+  const { conclusion } = await causeOfReplay({ smallest, pairs: [] }, replay, NOT_MEASURED, catalog);
+  expect(conclusion[0]).toMatch(/^The former leader/);
+  expect(conclusion).toContain('With three nodes, the failure needs no fault.');
+  expect(explainedRunOf(replay).shrunkNodeCount).toBe(3);
 });
 
 it('tries three other values, and claims nothing if each changes the course of the run', async () => {

@@ -29,6 +29,8 @@ export interface ObservedReplay extends ReplayRecord {
   readonly mask: ReturnType<typeof maskOf>;
   /** For a shrunk run of servers: the run from which it was shrunk, if there was time to record that. */
   readonly original?: ReplayRecord | undefined;
+  /** Set if the run before shrinking may have had more nodes; see `shrunkNodeCountOf`. */
+  readonly shrunkNodeCount?: number | undefined;
   /** What the copies of the anomaly's value show, if that value has been followed. */
   readonly finding?: Finding | undefined;
 }
@@ -52,9 +54,9 @@ export async function withMask(
   return { ...record, mask: maskOf(target.plugin, workload.name) };
 }
 
-export function explainedRunOf(record: ReplayRecord): ExplainedRun {
-  const { history, lines: logs, faults, results, leaderships, outages = [] } = record;
-  return { history, logs, faults, results, outages, leaderships };
+export function explainedRunOf(replay: ObservedReplay): ExplainedRun {
+  const { history, lines: logs, faults, results, leaderships, shrunkNodeCount, outages = [] } = replay;
+  return { history, logs, faults, results, outages, leaderships, shrunkNodeCount };
 }
 
 /** Programs on `Env` and Maelstrom nodes exchange messages without the kernel. */

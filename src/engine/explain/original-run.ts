@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
+import type { Scenario } from '../../core/scenario.ts';
 import { scopeOf } from '../../rca/conclusion/scope.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { anomaliesLike } from '../../run/trial.ts';
@@ -18,15 +19,18 @@ import { storeCause } from './stored-cause.ts';
 
 /**
  * `others` are the logs of reruns, which help to select the log lines of the timeline. `confirmed` are the
- * run's faults on which those reruns show the failure to depend.
+ * run's faults on which those reruns show the failure to depend. If the run is itself a rerun, `original` is
+ * the scenario before shrinking.
  */
 export function causeOfStored(
   stored: StoredRun,
   failure: Failure,
   others?: ComparedLogs,
   confirmed?: readonly FaultRecord[],
+  original?: Scenario,
 ): Explained['cause'] {
-  return causeOfAnomaly(stored, anomaliesLike(failure, stored.result!.results)[0]!, others, confirmed);
+  const [anomaly] = anomaliesLike(failure, stored.result!.results);
+  return causeOfAnomaly(stored, anomaly!, others, confirmed, original);
 }
 
 /** Whether the failure was complete before the run's first fault. */

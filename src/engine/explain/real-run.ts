@@ -5,7 +5,7 @@
 
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { type Scenario, shrunkNodeCountOf } from '../../core/scenario.ts';
 import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { confirmedFaults } from '../../rca/schedule/shrink-schedule.ts';
@@ -67,7 +67,7 @@ export async function explainRealRun(
   const own = causeOfStored(stored, failure);
   const causes = new RerunCauses({ cause: own });
   const onFailing = async (failing: RecordedRun): Promise<void> => {
-    const described = describedRerun(failing, failure);
+    const described = describedRerun(failing, stored.scenario, failure);
     if (!causes.add(described)) return;
     const cause = { ...described.cause, summary: 'The conclusion comes from the recorded calls of a rerun.' };
     await storeCause(stored, cause, context, described.rerun);
@@ -78,7 +78,7 @@ export async function explainRealRun(
   const last: DescribedRun =
     run === null
       ? { cause: causeOfStored(stored, failure, logs) }
-      : describedRerun(run, failure, logs, confirmedFaults(shrinking, run.result.faults));
+      : describedRerun(run, stored.scenario, failure, logs, confirmedFaults(shrinking, run.result.faults));
   const best = causes.best(last);
   const source = best !== last ? 'earlier-rerun' : run === null ? 'original' : 'rerun';
   const selection =
@@ -99,11 +99,13 @@ export async function explainRealRun(
 
 function describedRerun(
   { dir, result }: RecordedRun,
+  original: Scenario,
   failure: Failure,
   others?: ComparedLogs,
   confirmed?: readonly FaultRecord[],
 ): DescribedRun {
   const stored = readRun(dir);
-  const rerun = { ...result, history: stored.history, logs: stored.logs };
-  return { cause: causeOfStored(stored, failure, others, confirmed), rerun };
+  const shrunkNodeCount = shrunkNodeCountOf(result.scenario, original);
+  const rerun = { ...result, history: stored.history, logs: stored.logs, shrunkNodeCount };
+  return { cause: causeOfStored(stored, failure, others, confirmed, original), rerun };
 }

@@ -49,7 +49,8 @@ export function conclusionInputOf(
   const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
   const nodes = nodesOfScenario(smallest.scenario);
   const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
-  return anomaly && { ...facts, anomaly, unshrunk: unshrunkRun(replay), isShrunk: true, isSimulated: true };
+  const origin = { unshrunk: unshrunkRun(replay), shrunkNodeCount: replay.shrunkNodeCount };
+  return anomaly && { ...facts, ...origin, anomaly, isShrunk: true, isSimulated: true };
 }
 
 export async function causeOfReplay(

@@ -1,7 +1,9 @@
 /** Gives a finding its headline and its conclusion, and makes the report of its run open with the same. */
+
 import { FaultlineError } from '../../core/errors.ts';
 import { HANG } from '../../core/hang-error.ts';
 import { type Failure, isSameFailure, type Reproduction } from '../../core/reproduction.ts';
+import { shrunkNodeCountOf } from '../../core/scenario.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { conclusionOfRun } from '../../rca/conclusion/story-conclusion.ts';
@@ -44,7 +46,7 @@ export async function descriptionOf(
     const stored = readRun(dir);
     const { result } = stored;
     if (!result || anomaliesLike(failure, result.results).length === 0) return {};
-    const replayed = shrunk && (await replayedCause(shrunk, context));
+    const replayed = shrunk && (await replayedCause(shrunk, shrunkNodeCountOf(result.scenario), context));
     const cause = replayed?.cause ?? lesserCause(stored, failure);
     if (cause !== undefined) await storeCause(stored, cause, context);
     const input = { ...stored, result, ...(cause && { cause }) };
@@ -63,6 +65,7 @@ export async function descriptionOf(
 
 async function replayedCause(
   shrunk: Shrunk,
+  shrunkNodeCount: number | undefined,
   context: Context,
 ): Promise<{ cause: Cause; mechanism: string | undefined } | undefined> {
   const { smallest } = shrunk;
@@ -76,7 +79,7 @@ async function replayedCause(
   };
   const recorded = await record(smallest);
   if (recorded?.anomaly === undefined) return undefined;
-  const replay = await withFinding(recorded, smallest, record);
+  const replay = await withFinding({ ...recorded, shrunkNodeCount }, smallest, record);
   const { pairs } = await pluginsOf(smallest, catalog);
   const cause = {
     ...(await causeOfReplay({ ...shrunk, pairs }, replay, NOT_MEASURED, catalog)),

@@ -6,6 +6,7 @@ import { expectTrueStory } from '../../../reports/testing/conclusion/true-story.
 import { Catalog } from '../../catalog.ts';
 import { clientErrorLine, noteLine } from '../../core/harness-lines.ts';
 import { History } from '../../core/history/history.ts';
+import { causeOfAnomaly } from '../../engine/explain/anomaly-cause.ts';
 import { conclusionOf } from './conclusion.ts';
 import { storyOf } from './story.ts';
 import { conclusionOfRun } from './story-conclusion.ts';
@@ -562,6 +563,28 @@ it('takes an equal operation for a retry, unless it is on a key', () => {
 it('says that no fault is needed', () => {
   expect(conclusionText(staleRead([]))).toContain('The failure needs no fault.');
   expect(conclusionText(staleRead([kill(7000)]))).toContain('The failure came before the first fault.');
+});
+
+it.each([
+  [{ nodes: 3 }, { nodes: 3 }, 'The'],
+  [{ nodes: 1 }, { nodes: 3 }, 'With one node, the'],
+  [
+    { nodes: 1, nodeNames: ['api', 'db'] },
+    { nodes: 1, nodeNames: ['api', 'db', 'cache'] },
+    'With two nodes, the',
+  ],
+  [{ nodes: 2, file: 'shrunk.json' }, undefined, 'With two nodes, the'],
+])('says with how many nodes no fault is needed: %j, shrunk from %j', (scenario, original, start) => {
+  const { history, anomaly } = staleRead([]);
+  const result = {
+    scenario,
+    faults: [],
+    results: [{ checker: 'linear', valid: false, anomalies: [anomaly] }],
+  };
+  const run = { dir: import.meta.dirname, history, logs: [], result };
+  const expected = `${start} failure needs no fault.`;
+  expect(causeOfAnomaly(run, anomaly, undefined, [], original).conclusion).toContain(expected);
+  if (original === undefined) expect(conclusionOfRun(run)).toContain(expected);
 });
 
 it('quotes a rare log line, but none of a kind that preceded the fault', () => {

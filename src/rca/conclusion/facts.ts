@@ -23,6 +23,8 @@ export interface ConclusionInput {
   readonly anomaly: Anomaly;
   /** Empty for a history file, whose faults and times are unknown. */
   readonly nodes: readonly string[];
+  /** Set if the run before shrinking may have had more nodes; see `shrunkNodeCountOf`. */
+  readonly shrunkNodeCount?: number | undefined;
   readonly isSimulated?: boolean | undefined;
   readonly outages?: readonly NodeOutage[] | undefined;
   readonly leaderships?: readonly LeaderPeriod[] | undefined;

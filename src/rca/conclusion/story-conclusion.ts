@@ -3,7 +3,7 @@
  * analysis of recorded calls, which takes long to load.
  */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { isSimulated } from '../../core/scenario.ts';
+import { isSimulated, shrunkNodeCountOf } from '../../core/scenario.ts';
 import { anomalyOrigin, leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { hasLostWitness } from '../../core/verdict/lost-witness.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
@@ -39,7 +39,8 @@ export function conclusionOfRun({
   if (isIncomplete && hasLostWitness(anomaly, history)) return [];
   const [nodes, leaderships] = [nodesOfScenario(scenario), evidence?.leaderships];
   const run = { history, logs, faults, outages, leaderships, results, anomaly, nodes };
-  return conclusionOfStory({ ...run, isSimulated: isSimulated(scenario) });
+  const shrunkNodeCount = shrunkNodeCountOf(scenario);
+  return conclusionOfStory({ ...run, shrunkNodeCount, isSimulated: isSimulated(scenario) });
 }
 
 export function withCompleteFaults(input: ConclusionInput): ConclusionInput {

@@ -4,7 +4,7 @@ import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
 import { novelLogLine } from '../conclusion/novel-log-line.ts';
 import { storyOf } from '../conclusion/story.ts';
-import { clauseOf } from '../conclusion/wording/clauses.ts';
+import { clauseOf, noFaultClause } from '../conclusion/wording/clauses.ts';
 import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
 import { outcomeSentence } from '../conclusion/wording/outcome.ts';
@@ -130,8 +130,9 @@ function loggedClue(input: ConclusionInput, finding: KnownFinding): string[] {
   return line === undefined ? [] : [logClause(line)];
 }
 
-function neededFaults({ faults, isMinimal }: ConclusionInput): string[] {
-  if (faults.length === 0) return ['the failure needs no fault'];
+function neededFaults(input: ConclusionInput): string[] {
+  const { faults, isMinimal } = input;
+  if (faults.length === 0) return [noFaultClause(input)];
   if (!isMinimal) return [];
   const names = faults.map((fault) => `the ${faultNoun(fault)} at ${moment(fault.atMs)}`);
   return [`the failure needs ${faults.length > FAULTS_LISTED_MAX ? faultCounts(faults) : listed(names)}`];

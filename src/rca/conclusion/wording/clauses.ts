@@ -12,7 +12,7 @@ import type { ConclusionInput, Election, Fact, FaultSummary, OperationFact } fro
 import { endMsOf, startMsOf } from '../scope.ts';
 import { faultCounts, faultText } from './faults.ts';
 import { logClause } from './log-line.ts';
-import { clipped, duration, moment, operationText } from './phrases.ts';
+import { clipped, duration, moment, nodeCountText, operationText } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
@@ -40,7 +40,7 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
     case 'faults':
       return summaryText(fact);
     case 'no-fault':
-      return fact.isWholeRun ? 'the failure needs no fault' : 'the failure came before the first fault';
+      return fact.isWholeRun ? noFaultClause(input) : 'the failure came before the first fault';
     case 'election':
       return electionText(fact, when);
     case 'step-down':
@@ -57,6 +57,12 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
     case 'log':
       return logClause(fact.line, when);
   }
+}
+
+/** A smaller cluster may fail by itself, for example without a quorum, where the original needs a fault. */
+export function noFaultClause({ shrunkNodeCount }: ConclusionInput): string {
+  const condition = shrunkNodeCount === undefined ? '' : `with ${nodeCountText(shrunkNodeCount)}, `;
+  return `${condition}the failure needs no fault`;
 }
 
 /** The message of an anomaly. That of an invariant is reordered, so that it starts with what happened. */

@@ -34,11 +34,16 @@ export function percent(ratio: number): string {
   return `${Number((100 * ratio).toPrecision(3))}%`;
 }
 
+/** `one node`, `three nodes`, `12 nodes` */
+export function nodeCountText(count: number): string {
+  return `${NUMBERS[count] ?? count} ${count === 1 ? 'node' : 'nodes'}`;
+}
+
 /** `n1 and n3`, `all three nodes`, `the leader n2` */
 export function nodesText(some: readonly string[], all: readonly string[], leader?: string): string {
   if (some.length === 1 && some[0] === leader && all.length > 1) return `the leader ${leader}`;
   if (all.length > 2 && some.length === all.length && all.every((node) => some.includes(node)))
-    return `all ${NUMBERS[all.length] ?? all.length} nodes`;
+    return `all ${nodeCountText(all.length)}`;
   if (some.length > NODES_LISTED_MAX) return `${some.length} nodes`;
   const sorted = some.toSorted((a, b) => all.indexOf(a) - all.indexOf(b));
   return listed(sorted.map((node) => (node === CLIENTS ? 'the clients' : node)));
