@@ -1,7 +1,8 @@
 /** The message diagram of a stored run, for its report. */
 
+import { withoutHealWaits } from '../core/faults/heal-waits.ts';
 import type { History } from '../core/history/history.ts';
-import { nodeIds } from '../core/scenario.ts';
+import { isSimulated, nodeIds } from '../core/scenario.ts';
 import { leadingAnomaly } from '../core/verdict/leading-anomaly.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { messageDiagram } from '../rca/message-diagram.ts';
@@ -18,7 +19,7 @@ export function recordedMessages(dir: string, result: RunResult, history: Histor
   const nodes = scenario.nodeNames ?? nodeIds(scenario.nodes);
   return messageDiagram({
     history,
-    faults,
+    faults: withoutHealWaits(faults, history, isSimulated(scenario)),
     nodes,
     anomaly,
     read: (isWanted) => readMessageEvents(dir, isWanted),

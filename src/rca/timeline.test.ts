@@ -48,6 +48,23 @@ it('names a heal by its operation', () => {
   expect(rows.map(({ text }) => text)).toEqual(['cut-power', 'restore-power']);
 });
 
+it.each([
+  [true, 8000],
+  [false, 8250],
+])('ends a partition before its heal waits for nodes; simulated: %s', (isSimulated, healedMs) => {
+  const cut = { nemesis: 'partition', f: 'cut', healedBy: 'join', evidence: { startupMs: 1000 } };
+  const heal = (type, timeNs) => ({ process: 'nemesis', type, f: 'join', value: {}, timeNs });
+  const [invocation, completion] = [...history].map(({ index: _, ...op }) => op);
+  const waited = History.of([heal('invoke', 8e9), invocation, completion, heal('info', 9.25e9)]);
+  const run = { history: waited, logs: [], faults: [{ ...faults[1], ...cut }], isSimulated };
+  expect(timelineOf(run, { ops: [1] }, NO_RERUNS).map(({ text, atMs, hit }) => [text, atMs, hit])).toEqual([
+    ['cut', 6000, ['n1']],
+    ['join', healedMs, undefined],
+    ['write 7 on key 1', 9000, undefined],
+    ['ok 7', 9100, undefined],
+  ]);
+});
+
 describe('log lines', () => {
   const anomaly = { type: 'nonlinearizable', message: '', ops: [0, 2] };
   const linesOf = (...texts: string[]) => texts.map((text, i) => ({ node: 'n1', timeNs: 8e9 + i, text }));

@@ -5,6 +5,7 @@
 
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
+import { withoutHealWaits } from '../core/faults/heal-waits.ts';
 import { isStepFault } from '../core/faults/protocol-step.ts';
 import { isClientErrorLine } from '../core/harness-lines.ts';
 import { type History, NONE } from '../core/history/history.ts';
@@ -32,6 +33,7 @@ export interface RecordedEvents {
   readonly history: History;
   readonly logs: readonly LogLine[];
   readonly faults: readonly FaultRecord[];
+  readonly isSimulated?: boolean | undefined;
   /** The term of a leader that acknowledged the witness's write, if it ended before the failure. */
   readonly lostTerm?: NodeSpan | undefined;
 }
@@ -63,6 +65,9 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
   const near = faults.filter(
     (each) => each.atMs <= untilMs && (each.untilMs ?? untilMs) >= fromMs - BEFORE_MS,
   );
+  const shown = others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near;
+  const dated = (records: readonly FaultRecord[]): readonly FaultRecord[] =>
+    withoutHealWaits(records, history, run.isSimulated === true);
   // Lines at time 0 are from startup.
   const isInPeriod = ({ timeNs }: LogLine) =>
     timeNs > 0 &&
@@ -71,13 +76,13 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
   const rows = [
     ...ops.flatMap((invocation) => operationRows(history, invocation)),
     ...[...hits].map((each) => row('fault', each.hit.atMs, [each.hit.node], stepHitText(each))),
-    ...(others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near).flatMap(faultRows),
+    ...dated(shown).flatMap(faultRows),
     ...logRows(run, others, isInPeriod),
   ];
   const nodes = [...new Set(faults.flatMap((fault) => fault.nodes))];
   return withNodeStates(
     rows.toSorted((a, b) => a.atMs - b.atMs),
-    faults,
+    dated(faults),
     nodes,
   );
 }

@@ -1,6 +1,7 @@
 /** Checks each fact of a story against the run, without the code that selected the facts. */
 import { isDeepStrictEqual as isEqual } from 'node:util';
-import type { FaultRecord } from '../../../src/index.ts';
+import { UNDONE_AT_ONCE } from '../../../src/core/faults/heal-waits.ts';
+import { type FaultRecord, isFaultOfKind } from '../../../src/index.ts';
 import type {
   ConclusionInput,
   Fact,
@@ -128,11 +129,8 @@ function factClaims(fact: Fact, run: Run): Claims {
 
 function faultClaims(fact: FaultFact, run: Run): Claims {
   const { record, victims, leader, lastedMs, ownHit, file } = fact;
-  const { f, nodes, atMs, untilMs, evidence, effectCount } = record;
-  // A fault ends with its heal, apart from the time that the heal waits for nodes.
-  const heals = [...run.history].filter((op) => op.type === 'invoke' && op.f === record.healedBy);
-  const healsMs = heals.map(({ timeNs }) => timeNs / 1e6).filter((ms) => ms >= atMs && ms <= untilMs!);
-  const endsMs = [untilMs!, untilMs! - Number(evidence.startupMs ?? 0), ...healsMs];
+  const { f, nodes, atMs, evidence, effectCount } = record;
+  const endMs = undoneMs(record, run);
   const value = [...run.history]
     .filter((op) => op.type === 'invoke' && op.f === f && op.timeNs / 1e6 === atMs)
     .map((op) => Object(op.value))
@@ -153,7 +151,7 @@ function faultClaims(fact: FaultFact, run: Run): Claims {
       ? run.isMinimal || run.confirmed?.includes(record) || isTested
       : !run.isMinimal,
     leader: !leader || leaderSinceMs(leader, fact.atMs - ROUNDING_MS, run) !== undefined,
-    lastedMs: lastedMs === undefined || endsMs.some((ms) => lastedMs === ms - atMs && ms <= run.failureMs),
+    lastedMs: lastedMs === undefined || (lastedMs === endMs - atMs && endMs <= run.failureMs),
     file: !file || victims.some(hasFile),
     ownHit:
       !ownHit ||
@@ -161,6 +159,17 @@ function faultClaims(fact: FaultFact, run: Run): Claims {
         isEqual(ownHit.value, value) &&
         sendersAt(fact.atMs, run).includes(ownHit.operation!)),
   };
+}
+
+/** A fault ends with its heal, apart from the time that the heal waits for nodes which it has not started. */
+function undoneMs(record: FaultRecord, { history, isSimulated }: Run): number {
+  const { atMs, untilMs, healedBy, evidence } = record;
+  const heal = [...history].find(
+    ({ type, f, timeNs }) => type !== 'invoke' && f === healedBy && timeNs / 1e6 === untilMs,
+  );
+  if (heal === undefined || !isFaultOfKind(record, ...UNDONE_AT_ONCE)) return untilMs ?? Infinity;
+  const invokedMs = history.timeNsAt(history.pairOf(heal.index)) / 1e6;
+  return Math.max(atMs, invokedMs, isSimulated ? 0 : untilMs! - Number(evidence.startupMs ?? 0));
 }
 
 /** A step fault and a crash point take effect some time after their injection. */

@@ -8,7 +8,7 @@ import { type FaultKind, isFaultOfKind } from './fault-kind.ts';
 import { type FaultRecord, startupMs } from './fault-record.ts';
 
 /** The heals of these faults start no node, and take no virtual time. */
-const UNDONE_AT_ONCE: readonly FaultKind[] = [
+export const UNDONE_AT_ONCE: readonly FaultKind[] = [
   'partition',
   'packet',
   'reset',

@@ -34,7 +34,7 @@ export function causeOfAnomaly(
   const run = { history, logs, faults, outages, leaderships, results, anomaly, confirmed, nodes };
   const shrunkNodeCount = shrunkNodeCountOf(scenario, original);
   const input = { ...run, shrunkNodeCount, isSimulated: isSimulated(scenario) };
-  const rows = timelineOf({ history, logs, faults, lostTerm: stepDownOf(input)?.term }, anomaly, others);
+  const rows = timelineOf({ ...input, lostTerm: stepDownOf(input)?.term }, anomaly, others);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
   return {
     conclusion: diagnosed?.conclusion ?? conclusionOfStory(input),

@@ -1,5 +1,6 @@
 /** Replays a simulated run with everything recorded, and makes its timelines. */
 import type { Catalog } from '../../catalog.ts';
+import { withoutHealWaits } from '../../core/faults/heal-waits.ts';
 import { NONE } from '../../core/history/history.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
@@ -116,7 +117,9 @@ export async function timelinesOf(
   const change = explanation.nearestPassing?.change;
   const changedMessages = change !== undefined && 'message' in change ? [change.message] : [];
   const steps = stepsOfReplay(replay, nodes, [...explanation.decisive, ...changedMessages], evidence);
-  const story = diagramOfSteps(steps.steps, nodes, replay.faults);
+  const diagramOf = (shown: RunSteps['steps'], { faults, history }: ReplayRecord): Cause['story'] =>
+    diagramOfSteps(shown, nodes, withoutHealWaits(faults, history, true));
+  const story = diagramOf(steps.steps, replay);
   if (explanation.nearestPassing === null) return { story, twin: null, steps };
   const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {
     hasActions: true,
@@ -129,7 +132,7 @@ export async function timelinesOf(
   );
   return {
     story,
-    twin: passingRunDiagramOf(explanation.nearestPassing, diagramOfSteps(shown, nodes, passing.faults)),
+    twin: passingRunDiagramOf(explanation.nearestPassing, diagramOf(shown, passing)),
     steps,
   };
 }

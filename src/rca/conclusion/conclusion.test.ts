@@ -68,7 +68,11 @@ it('does not count the wait of a heal as a part of its partition', () => {
   const ops = [...input.history].toSpliced(2, 0, heal('invoke', 1500), heal('info', 3000));
   const history = History.of(ops.map(({ index: _, ...op }) => op));
   const anomaly = { ...input.anomaly, ops: [4, 6], detail: { shape: 'returned', last: 6 } };
-  expect(conclusionText({ ...input, history, anomaly })).toContain('at 0.500 s for 1 s');
+  const waited = { ...input, history, anomaly };
+  expect(conclusionText(waited)).toContain('at 0.500 s for 1 s');
+  const story = storyOf(waited);
+  const facts = story.facts.map((fact) => (fact.kind === 'fault' ? { ...fact, lastedMs: 2500 } : fact));
+  expect(() => expectTrueStory({ ...story, facts }, waited)).toThrow('"lastedMs" is false');
 });
 
 it('is about the write that the checker calls missed, and not about a later one', () => {

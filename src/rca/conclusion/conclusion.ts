@@ -6,7 +6,7 @@
 import type { ConclusionInput } from './facts.ts';
 import { diagnose, hasRecordedCalls } from './mechanisms/mechanism.ts';
 import { storyOf } from './story.ts';
-import { conclusionOfStory, withCompleteFaults } from './story-conclusion.ts';
+import { storySentences, withCompleteFaults } from './story-conclusion.ts';
 import { diagnosisSentences } from './wording/diagnosis.ts';
 import { outcomeSentence } from './wording/outcome.ts';
 import { sentence } from './wording/phrases.ts';
@@ -19,7 +19,7 @@ export function conclusionOf(given: ConclusionInput, findings: readonly string[]
   const input = withCompleteFaults(given);
   const diagnosis = diagnose(input);
   if (diagnosis === undefined)
-    return conclusionOfStory(input, hasRecordedCalls(input) || input.isShrunk === true);
+    return storySentences(input, hasRecordedCalls(input) || input.isShrunk === true);
   const stalls = remainingStallClauses(input).map((clause) => sentence(clause, input.nodes));
   const outcome = outcomeSentence(storyOf(input), input, diagnosis);
   return [...diagnosisSentences(diagnosis), ...stalls, ...findings, outcome];

@@ -13,9 +13,15 @@ import { storyOf } from './story.ts';
 import { outcomeSentence } from './wording/outcome.ts';
 import { leadingSentences, withUnknownCause } from './wording/sentences.ts';
 
-/** `isExamined`: shrinking or a recording has looked for the cause, and has found none. */
-export function conclusionOfStory(given: ConclusionInput, isExamined = false): readonly string[] {
-  const input = withCompleteFaults(given);
+export function conclusionOfStory(given: ConclusionInput): readonly string[] {
+  return storySentences(withCompleteFaults(given), false);
+}
+
+/**
+ * The faults of `input` must be complete. `isExamined`: shrinking or a recording has looked for the cause,
+ * and has found none.
+ */
+export function storySentences(input: ConclusionInput, isExamined: boolean): readonly string[] {
   const story = storyOf(input);
   // A violated assertion is a cause. Faults and operations are only a trigger.
   const isTrigger =
