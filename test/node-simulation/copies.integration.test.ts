@@ -225,6 +225,19 @@ describe('a read that misses a write', () => {
     expect(text).toContain('No node had sent the write to db-3');
   });
 
+  it.each([
+    [[], '"add 4711" on key 0'],
+    [[op(2.1, 0, 'add', 4711)], 'The last attempt of "add 4711" on key 0'],
+  ])('quotes the error of a write whose outcome is unknown; repeats: %j', async (repeats, subject) => {
+    const ops = [op(2, 0, 'add', 4711), ...repeats, op(2.3, 0, 'read'), op(2.5, 2, 'read')];
+    const { text, conclusion } = await explained('skips-last,fails-late', ops, { workload: 'set' });
+    expect(text).toContain('db-1 showed "add 4711" on key 0 to a client');
+    expect(text).toContain(
+      `\n${subject} ended with an unknown outcome at T; its error was "the status is 500`,
+    );
+    expect(conclusion.join()).toContain(`unknown outcome at 2.${repeats.length}`);
+  });
+
   it('names the node that got the write after its acknowledgement', async () => {
     const { text } = await explained('skips-last', [op(2, 0, 'write', 4711), op(2.5, 2, 'read')]);
     expect(text).toContain('db-2 received the write later, but no node had sent it to db-3');

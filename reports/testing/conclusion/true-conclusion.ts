@@ -22,8 +22,10 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
     expectTrueDiagnosis(diagnosis, input);
     return;
   }
-  // The message of a violation is the target's own text, and may show a value such as `undefined`.
-  const facts = story.facts.filter(({ kind }) => kind !== 'violation');
+  // A violation and an error have the target's own text, which may show a value such as `undefined`.
+  const facts = story.facts
+    .filter(({ kind }) => kind !== 'violation')
+    .map((fact) => (fact.kind === 'operation' ? { ...fact, error: undefined } : fact));
   expectGrammatical(leadingSentences({ ...story, facts }, input).join(' '));
   if (anomalyOrigin(input.anomaly) !== 'node') expectGrammatical(sentences.at(-1)!);
 }

@@ -195,13 +195,15 @@ function sendersAt(atMs: number, { actions = [] }: Run): number[] {
     .flatMap((sent) => sent?.operation ?? []);
 }
 
-function operationClaims({ op, atMs, retry, isRetried, missed }: OperationFact, run: Run): Claims {
+function operationClaims({ op, atMs, retry, error, isRetried, missed }: OperationFact, run: Run): Claims {
   const [first, again] = [witnessOp(op, run), witnessOp(retry ?? -1, run)];
   const sent = (run.steps?.steps ?? []).filter((step) => step.kind === 'message' && step.operation === op);
   const isRepeated =
     first && again && again.index > first.end && again.f === first.f && isEqual(again.value, first.value);
+  const completion = first?.outcome === 'info' && error !== undefined ? run.history.op(first.end) : undefined;
   return {
     op: first,
+    error: error === (completion?.message || completion?.error),
     atMs: isAt(atMs, first?.toS),
     retry: retry === undefined || isRepeated,
     isRetried: !isRetried || sent.filter(({ lanes }) => !run.nodes.includes(lanes[0]!)).length > 1,

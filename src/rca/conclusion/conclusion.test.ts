@@ -793,6 +793,32 @@ it.each([
   expect(text.includes('its error was "not-leader"')).toBe(isQuoted);
 });
 
+describe('a write with an unknown outcome', () => {
+  const textWith = (end, faults) => {
+    const history = History.of([
+      { type: 'invoke', process: 0, f: 'write', value: 1, timeNs: 0 },
+      { type: 'info', process: 0, f: 'write', value: 1, timeNs: 1e9, ...end },
+      { type: 'invoke', process: 1, f: 'read', value: null, timeNs: 2e9 },
+      { type: 'ok', process: 1, f: 'read', value: 2, timeNs: 3e9 },
+    ]);
+    const anomaly = { type: 'wrong', message: 'the read is wrong', ops: [0, 2] };
+    return conclusionText(staleRead(faults, { history, anomaly }));
+  };
+
+  it.each([
+    [{ error: 'client-error', message: 'rolled back' }, 'outcome at 1.000 s (its error was "rolled back").'],
+    [{ error: 'connection-lost' }, 'outcome at 1.000 s (its error was "connection-lost").'],
+    [{ error: 'timeout' }, 'timed out at 1.000 s.'],
+  ])('is named with its error: %j', (end, expected) => {
+    expect(textWith(end, [kill(500)])).toContain(expected);
+  });
+
+  it('is not omitted because its error is long', () => {
+    const message = 'the transaction was rolled back, '.repeat(6);
+    expect(textWith({ error: 'client-error', message }, [kill(400), kill(500)])).toContain('rolled back');
+  });
+});
+
 it('keeps the last log line of an exit, and drops the routine ones before it', () => {
   const output = ['loading '.repeat(20).trim(), 'loaded '.repeat(20).trim(), 'the log has a bad format'];
   const message = `node n1 exited unexpectedly: exit code 1; last log lines: ${output.join(' | ')}`;

@@ -107,6 +107,8 @@ export interface OperationFact extends Dated<'operation'> {
   readonly op: number;
   /** A later operation of the witness that repeats this one, whose outcome is unknown. */
   readonly retry?: number | undefined;
+  /** The error with which its outcome became unknown. */
+  readonly error?: string | undefined;
   /** The steps show that its client sent the request more than once. */
   readonly isRetried?: boolean;
   /** A message that the operation caused, and that the node of the last response had not received by then. */

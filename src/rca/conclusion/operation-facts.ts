@@ -14,6 +14,7 @@ import {
   type Overlap,
 } from './facts.ts';
 import { endMsOf, type Scope, startMsOf } from './scope.ts';
+import { indeterminateError } from './symptoms.ts';
 
 /** In a larger witness, no single operation stands out. */
 const WITNESS_OPS_MAX = 5;
@@ -24,7 +25,7 @@ function isUpdate(history: History, op: number): boolean {
   return (history.valueAt(op) ?? history.keyAt(op) ?? null) !== null && history.accessAt(op) === 'write';
 }
 
-function requestOf(history: History, op: number): string {
+export function requestOf(history: History, op: number): string {
   return JSON.stringify([history.fAt(op), history.keyAt(op), history.valueAt(op)]);
 }
 
@@ -49,15 +50,18 @@ export function decisiveUpdate(
   const updates = blamedUpdates(history, anomaly, scope).filter(
     (op) => history.pairOf(op) !== NONE && endMsOf(history, op) < scope.untilMs,
   );
+  const factOf = (op: number): OperationFact => {
+    return { kind: 'operation', atMs: endMsOf(history, op), op, error: indeterminateError(history, op) };
+  };
   // Clients write the same value to a key by chance, so an equal operation on a key need not be a retry.
   const unknown = updates.filter((op) => history.outcomeOf(op) === 'info' && history.keyAt(op) === undefined);
   for (const op of unknown) {
     const request = requestOf(history, op);
     const retry = scope.ops.find((each) => each > history.pairOf(op) && requestOf(history, each) === request);
-    if (retry !== undefined) return { kind: 'operation', atMs: endMsOf(history, op), op, retry };
+    if (retry !== undefined) return { ...factOf(op), retry };
   }
   const op = updates.findLast((each) => history.outcomeOf(each) === 'ok') ?? updates.at(-1);
-  return op === undefined ? undefined : { kind: 'operation', atMs: endMsOf(history, op), op };
+  return op === undefined ? undefined : factOf(op);
 }
 
 /** Two operations of the witness, not both reads, that were in flight together. */

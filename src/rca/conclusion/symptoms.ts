@@ -1,5 +1,6 @@
 /** The first sign inside the system that something was wrong. It is usually close to the bug. */
 
+import { type History, NONE } from '../../core/history/history.ts';
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { firstViolation } from '../../core/verdict/first-violation.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
@@ -23,6 +24,14 @@ export function rejectionError({ anomaly, history }: ConclusionInput): string | 
   );
   const isRejected = anomalyTraits(anomaly).symptom === 'extra' && failed.length === 1;
   return isRejected ? history.errorAt(history.pairOf(failed[0]!)) : undefined;
+}
+
+/** Why the client does not know the outcome of an operation. Undefined for a timeout, which says nothing. */
+export function indeterminateError(history: History, op: number): string | undefined {
+  const completion = history.pairOf(op);
+  if (completion === NONE || history.outcomeOf(op) !== 'info') return undefined;
+  const error = history.errorAt(completion);
+  return error === 'timeout' ? undefined : history.messageAt(completion) || error;
 }
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */

@@ -1,18 +1,23 @@
 /** Makes the conclusion of a run from the copies of its value, unless its decoded calls say more. */
+import type { History } from '../../core/history/history.ts';
 import type { Cause } from '../../views/report.ts';
 import type { ConclusionInput } from '../conclusion/facts.ts';
 import type { Diagnosis } from '../conclusion/mechanisms/diagnosis.ts';
 import { novelLogLine } from '../conclusion/novel-log-line.ts';
+import { requestOf } from '../conclusion/operation-facts.ts';
+import { endMsOf } from '../conclusion/scope.ts';
 import { storyOf } from '../conclusion/story.ts';
+import { indeterminateError } from '../conclusion/symptoms.ts';
 import { clauseOf, noFaultClause } from '../conclusion/wording/clauses.ts';
 import { faultCounts, faultNoun } from '../conclusion/wording/faults.ts';
 import { logClause } from '../conclusion/wording/log-line.ts';
 import { outcomeSentence } from '../conclusion/wording/outcome.ts';
-import { listed, moment, sentence } from '../conclusion/wording/phrases.ts';
+import { listed, moment, quotation, sentence } from '../conclusion/wording/phrases.ts';
 import { remainingStallClauses } from '../conclusion/wording/stalls.ts';
-import { Clauses, type SiteOf } from './clauses.ts';
+import { Clauses, type SiteOf, writeText } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import { findingSentences } from './sentences.ts';
+import type { Suspect } from './suspects.ts';
 
 type Defect = NonNullable<Cause['diagnosis']>;
 
@@ -97,6 +102,7 @@ export function conclusionOfCopies(
   const response = story.response && { ...story.response, isLocal: false };
   const violation = story.facts.find(({ kind }) => kind === 'violation');
   const context = [
+    ...unknownOutcome(input.history, finding.suspect),
     ...neededFaults(input),
     ...remainingStallClauses(input),
     ...(violation ? [clauseOf(violation, undefined, input)] : loggedClue(input, finding)),
@@ -118,6 +124,24 @@ export function repeatedReadSentences(
 ): string[] {
   if (diagnosis?.stage !== 'observed' || !finding?.path?.later?.isHealed) return [];
   return new Clauses(finding, [], () => undefined).laterRead().map((clause) => sentence(clause, []));
+}
+
+/**
+ * The error of a write that was never acknowledged may say what the system did with it, such as a rollback.
+ * The copies of a repeated write may come from any of its attempts, so the clause is about the last one.
+ */
+function unknownOutcome(history: History, suspect: Suspect): string[] {
+  if (history.outcomeOf(suspect.op) !== 'info') return [];
+  const request = requestOf(history, suspect.op);
+  const attempts = Array.from({ length: history.length }, (_, op) => op)
+    .filter((op) => history.typeAt(op) === 'invoke')
+    .filter((op) => op === suspect.op || (suspect.isId && requestOf(history, op) === request));
+  const last = attempts.at(-1)!;
+  const error = indeterminateError(history, last);
+  if (error === undefined) return [];
+  const subject = `${attempts.length > 1 ? 'the last attempt of ' : ''}${writeText(history, suspect)}`;
+  const when = moment(endMsOf(history, last));
+  return [`${subject} ended with an unknown outcome at ${when}; its error was ${quotation(error)}`];
 }
 
 /** If a node had the write and did not use it, only what it has logged since a fault may say why. */

@@ -12,7 +12,7 @@ import type { ConclusionInput, Election, Fact, FaultSummary, OperationFact } fro
 import { endMsOf, startMsOf } from '../scope.ts';
 import { faultCounts, faultText } from './faults.ts';
 import { logClause } from './log-line.ts';
-import { clipped, duration, moment, nodeCountText, operationText } from './phrases.ts';
+import { clipped, duration, moment, nodeCountText, operationText, quotation } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
@@ -121,7 +121,7 @@ function summaryText({ records }: FaultSummary): string {
 }
 
 function completionText(
-  { op, retry, isRetried, missed }: OperationFact,
+  { op, retry, error, isRetried, missed }: OperationFact,
   when: string,
   { history, faults }: ConclusionInput,
 ): string {
@@ -149,7 +149,8 @@ function completionText(
   }
   const isTimeout = history.errorAt(history.pairOf(op)) === 'timeout';
   const end = outcome === 'fail' ? 'failed' : isTimeout ? 'timed out' : 'ended with an unknown outcome';
-  return `${servedText(history, op)} ${end} ${when}${retry === undefined ? '' : ' and was sent again'}`;
+  const reason = error === undefined ? '' : ` (its error was ${quotation(error)})`;
+  return `${servedText(history, op)} ${end} ${when}${reason}${retry === undefined ? '' : ' and was sent again'}`;
 }
 
 function servedText(history: History, op: number): string {

@@ -9,7 +9,10 @@ const SENTENCE_CHARS_MAX = 175;
 
 export function leadingSentences(story: Story, input: ConclusionInput): string[] {
   // A log line may be incidental, and a step-down means little by itself, so they displace no other fact.
-  const facts = story.facts.filter(({ kind }) => kind !== 'log' && kind !== 'step-down');
+  // The error of an operation displaces none either.
+  const facts = story.facts
+    .filter(({ kind }) => kind !== 'log' && kind !== 'step-down')
+    .map((fact) => (fact.kind === 'operation' ? { ...fact, error: undefined } : fact));
   const index = story.facts.findLastIndex(isMinor);
   if (index < 0 || facts.length <= 2 || longest(arranged({ ...story, facts }, input)) <= SENTENCE_CHARS_MAX)
     return arranged(story, input);
