@@ -81,13 +81,12 @@ export async function explain(request: ExplainRequest, context: Context): Promis
   let isFollowed = hasCopies;
   const onOriginal = async (original: RecordedOriginal, tools: OriginalTools): Promise<void> => {
     if (followed !== undefined || unshrunk !== undefined) return;
-    if (!isFollowed) followed = await followOriginal(request.stored, original, tools, context);
+    const found = isFollowed ? undefined : await followOriginal(request.stored, original, tools, context);
     isFollowed = true;
-    const subject = recordedRunText(original);
-    if (followed !== undefined)
-      return request.onOriginalConclusion?.(followed.cause, subject, followed.report);
+    followed = found;
+    if (found !== undefined) return request.onOriginalConclusion?.(found.cause, found.subject, found.report);
     unshrunk = await recordedCause(request.stored, original, context.catalog);
-    if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk, subject);
+    if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk, recordedRunText(original));
   };
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     const isExplained = request.stored.cause !== undefined && request.anomaly === undefined;

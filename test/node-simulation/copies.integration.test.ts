@@ -1,8 +1,9 @@
 /** The copies of a value explain the failures of replicas whose protocol and files no decoder knows. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { followOriginal } from '../../src/engine/explain/followed-original.ts';
 import { withFinding } from '../../src/engine/explain/followed-replay.ts';
 import { observe } from '../../src/engine/explain/observed-replay.ts';
 import { causeOfReplay } from '../../src/engine/explain/replay-cause.ts';
@@ -14,6 +15,8 @@ import { findingSentences } from '../../src/rca/copies/sentences.ts';
 import { NOT_MEASURED } from '../../src/rca/explain.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
+import { readExplainedRun } from '../../src/store/explained-run.ts';
+import { readRun } from '../../src/store/stored-run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
 const targetFile = (role) => `settings: { flaws: { default: none } }
@@ -386,6 +389,55 @@ it('explain gives the cause and its picture before it shrinks the run', async ()
   expect(early).toContain('Where each node held "add');
   expect(JSON.parse(user.read('runs/latest/explanation.json')).copies.lanes).toHaveLength(3);
   expect(user.read('runs/latest/report.html')).toContain('Where each node held');
+});
+
+describe('a value whose longer names shift the timing', () => {
+  /** No other digit is free. */
+  async function followed(alter = (made) => made) {
+    const adds = [9, 1, 2, 3, 4, 5, 6, 7, 8].map((value, i) => op(1 + i / 10, 0, 'add', value));
+    const { replay, smallest, record } = await explained(
+      'skips-9,slow-digits',
+      [...adds, op(2.5, 2, 'read')],
+      {
+        workload: 'set',
+        replaysMax: 4,
+      },
+    );
+    expect(replay.finding).toBeUndefined();
+    user.write('lost.json', JSON.stringify(smallest));
+    expect((await user.run('test lost.json --no-report')).exitCode).toBe(1);
+    const stored = readRun(realpathSync(path.join(user.dir, 'runs/latest')));
+    const notes = [];
+    const tools = { record: async (each) => alter(await record(each)), pairs: [], tracker: { phase() {} } };
+    const context = { catalog, observer: { note: (text) => notes.push(text) } };
+    const found = await followOriginal(stored, { prefix: smallest, record: replay }, tools, context);
+    return { ...found, notes, replay, shown: readExplainedRun(stored.dir) };
+  }
+
+  it('is followed in a variant of the run, to which the conclusion and the report belong', async () => {
+    const { cause, subject, notes, replay, shown } = await followed();
+    const acknowledged = ({ history }) => (history.timeNsAt(history.pairOf(0)) / 1e9).toFixed(3);
+    expect(shown.history.valueAt(0)).toBe(11);
+    expect(acknowledged(shown)).not.toBe(acknowledged(replay));
+    expect(cause.steps.steps.find(({ kind }) => kind === 'result').atMs * 1e6).toBeCloseTo(
+      shown.history.timeNsAt(shown.history.pairOf(0)),
+    );
+    expect(cause.conclusion[1]).toContain('acknowledged "add 11" on key 0');
+    expect(cause.conclusion.at(-2)).toMatch(/^This describes a replay that writes 11 in place of 9,/);
+    expect(cause.conclusion.at(-1)).toContain('lacks element 11');
+    expect(shown.results.flatMap(({ anomalies }) => anomalies).map(({ message }) => message)).toContain(
+      cause.anomaly,
+    );
+    expect(subject).toBe('a variant of the original simulated run');
+    expect(notes).toEqual([]);
+  });
+
+  it('is not followed if the variant lacks the anomaly', async () => {
+    const passing = (made) => ({ ...made, results: [] });
+    const { cause, notes, shown } = await followed(passing);
+    expect([cause, shown]).toEqual([undefined, null]);
+    expect(notes).toEqual([expect.stringContaining('each replay with another value took another course')]);
+  });
 });
 
 describe('the copies', () => {

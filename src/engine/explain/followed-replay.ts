@@ -4,7 +4,7 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { SiteOf } from '../../rca/copies/clauses.ts';
 import { mayNeedCopies } from '../../rca/copies/conclusion.ts';
-import { followValue, leaderTermsOf, type Recorder } from '../../rca/copies/follow-value.ts';
+import { followValue, leaderTermsOf, type Recorder, type Variant } from '../../rca/copies/follow-value.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { type ObservedReplay, unshrunkRun } from './observed-replay.ts';
 import { sourceLocator } from './source-frames.ts';
@@ -13,7 +13,7 @@ export async function withFinding(
   replay: ObservedReplay,
   reproduction: Reproduction,
   record: Recorder,
-  onDiverged?: () => void,
+  onDiverged?: (variant: Variant | undefined) => void,
 ): Promise<ObservedReplay> {
   const { anomaly, lines: logs } = replay;
   if (anomaly === undefined) return replay;

@@ -1,7 +1,6 @@
 /** Finds the cheapest run that fails as the stored one does. The search for the smallest run starts there. */
 import type { FaultPair } from '../../core/faults/nemesis.ts';
 import type { Reproduction, Trial } from '../../core/reproduction.ts';
-import type { Recorder } from '../../rca/copies/follow-value.ts';
 import { distinct, type FirstCandidates, firstCandidates } from '../../rca/first-candidates.ts';
 import { keepsRecovery } from '../../rca/recovery-period.ts';
 import { deriveShortWaits, longestRecoveryNs, type Proof } from '../../rca/short-waits.ts';
@@ -10,6 +9,7 @@ import { earliestProof } from '../../run/trial.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
 import { sizeOf, sizeText } from '../../text/shrink.ts';
 import type { Context } from '../context.ts';
+import type { ReplayRecord } from '../explain/record-replay.ts';
 import { isolateFailingRounds } from './failing-rounds.ts';
 import {
   type RecordedOriginal,
@@ -36,7 +36,7 @@ export interface StartRequest {
 
 /** What further experiments on the original run need. */
 export interface OriginalTools extends Pick<ShrinkSession, 'tracker'> {
-  readonly record: Recorder;
+  readonly record: (run: Reproduction) => Promise<ReplayRecord | null>;
   readonly pairs: readonly FaultPair[];
 }
 

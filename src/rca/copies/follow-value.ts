@@ -16,6 +16,7 @@ import { type Evidence, evidenceOf, lastMomentOf } from './evidence.ts';
 import { type Finding, findingOf } from './finding.ts';
 import { laterReadIn, withLaterRead } from './later-read.ts';
 import { noticeTo } from './notice.ts';
+import type { Leaf, Payload } from './payload.ts';
 import { observedPath, pathOfRequest, pathOfResult, type ReadPath } from './read-path.ts';
 import { type RenamedPlan, Renaming } from './renaming.ts';
 import { returnedWrite, type Suspect, suspectedWrites } from './suspects.ts';
@@ -30,19 +31,27 @@ export type Recorder = (run: Reproduction) => Promise<Replay | null>;
 export type FollowedRun = RecordedActions &
   Pick<ConclusionInput, 'anomaly' | 'nodes' | 'logs' | 'faults' | 'outages' | 'leaderships'>;
 
+/** A recorded reproduction in which a write has a value of another size. */
+export interface Variant {
+  readonly reproduction: Reproduction;
+  readonly write: Payload;
+  readonly value: Leaf;
+}
+
 /** A value that selects a partition or a place in a sorted list changes the course of the run. */
 const NAMES_MAX = 3;
 const REPLAYS_MAX = 6;
 
 /**
  * `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. If that
- * is because the other values have changed the course of the run, `onDiverged` is called.
+ * is because the other values have changed the course of the run, `onDiverged` is called. It gets a
+ * variant if the size of those values may be the reason.
  */
 export async function followValue(
   reproduction: Reproduction,
   run: FollowedRun,
   record: Recorder,
-  onDiverged?: () => void,
+  onDiverged?: (variant: Variant | undefined) => void,
 ): Promise<Finding | undefined> {
   const suspects = suspectedWrites(run.history, run.anomaly);
   if (suspects.length === 0) return undefined;
@@ -54,7 +63,7 @@ export async function followValue(
     const path = await experiments.pathOf(evidence);
     return findingOf(evidence, path, leaderTermsOf({ ...run, leaderships: experiments.leaderships }));
   }
-  if (experiments.hasDiverged) onDiverged?.();
+  if (experiments.hasDiverged) onDiverged?.(experiments.variant);
   return undefined;
 }
 
@@ -67,6 +76,8 @@ class Experiments {
   leaderships: Replay['leaderships'];
   /** The last replay with another value has taken another course before the observer completed. */
   hasDiverged = false;
+  /** That of the first such replay whose value has another size. */
+  variant: Variant | undefined;
   readonly #reproduction: Reproduction;
   readonly #run: FollowedRun;
   readonly #record: Recorder;
@@ -85,10 +96,12 @@ class Experiments {
 
   /** Another name is tried only if the runs have parted ways before the observer completed. */
   async follow(suspect: Suspect): Promise<Evidence | undefined> {
-    for await (const [trail] of this.#replays(this.#renaming.ofValue(suspect, suspect.isId))) {
+    for await (const [trail, , renamed] of this.#replays(this.#renaming.ofValue(suspect, suspect.isId))) {
       const evidence = evidenceOf(suspect, trail);
       this.hasDiverged = trail.differences.end <= lastMomentOf(trail, suspect.observer);
       if (evidence !== undefined || !this.hasDiverged) return evidence;
+      const reproduction = { ...this.#reproduction, plan: renamed.plan };
+      if (renamed.isResized) this.variant ??= { reproduction, write: suspect, value: renamed.value! };
     }
     return undefined;
   }
@@ -145,10 +158,11 @@ class Experiments {
   async *#replays(
     plans: Iterable<RenamedPlan>,
     complete: (plan: Plan) => Plan = (plan) => plan,
-  ): AsyncGenerator<readonly [Trail, Replay]> {
+  ): AsyncGenerator<readonly [Trail, Replay, RenamedPlan]> {
     const { nodes } = this.#run;
     let [names, baseline]: [number, Replay | undefined] = [0, undefined];
-    for (const { plan, isResized } of plans) {
+    for (const renamed of plans) {
+      const { plan, isResized } = renamed;
       if (names++ === NAMES_MAX || this.#replaysLeft-- <= 0) return;
       const replay = await this.#record({ ...this.#reproduction, plan: complete(plan) });
       if (replay === null) {
@@ -157,7 +171,7 @@ class Experiments {
       }
       const trail = new Trail(new Differences(this.#run, replay, baseline), this.#transfers, nodes);
       if (isResized && baseline === undefined && trail.isResized) baseline = replay;
-      else yield [trail, replay];
+      else yield [trail, replay, renamed];
     }
   }
 }

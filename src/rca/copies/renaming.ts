@@ -10,6 +10,8 @@ const DISTANCE_MAX = 2000;
 
 export interface RenamedPlan {
   readonly plan: Plan;
+  /** The new value of a write. */
+  readonly value?: Leaf;
   /** Whether the common encodings of the new name are longer or shorter than those of the old one. */
   readonly isResized: boolean;
 }
@@ -57,7 +59,7 @@ export class Renaming {
         const position = this.#positions.get(op)!;
         ops[position] = { ...ops[position]!, value: withLeaf(ops[position]!.value, path, name) };
       }
-      yield { plan: { ...this.#plan, ops }, isResized: sizeOf(name) !== sizeOf(write.value) };
+      yield { plan: { ...this.#plan, ops }, value: name, isResized: sizeOf(name) !== sizeOf(write.value) };
     }
   }
 
