@@ -195,7 +195,7 @@ it('the brief pace keeps a service without replicas up for two thirds of the run
 nightly(() => {
   it('a default soak learns the links of a service, and finds its mistake with step faults', async () => {
     const { stdout, exitCode } = await new InProcessUser().run(
-      `soak ${SERVICE} --on sim --set retries=true --jobs 1 --no-report`,
+      `soak ${SERVICE} --on sim --set retries=true --jobs 1 --no-report --verbose`,
     );
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(
