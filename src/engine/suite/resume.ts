@@ -60,9 +60,7 @@ export function whyNotResumable(store: SuiteStore, { head, cells }: PlannedSuite
 function survivesUpgrade(store: SuiteStore, { provenance }: SuiteHead): boolean {
   if (store.head.fingerprint === undefined) return true;
   const order = store.head.provenance.faultline.localeCompare(provenance.faultline, 'en', { numeric: true });
-  // The builds that follow 0.4.0 have its version number until the next release, but they store `userCode`.
-  const isEarlier = order < 0 || (order === 0 && store.head.fingerprint.userCode === undefined);
-  return isEarlier && isPending(store);
+  return order < 0 && isPending(store);
 }
 
 /**
