@@ -40,8 +40,8 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const { certain, possible } = addsAround(wrong);
   const over = plus(read, -sumOf(possible));
   const needed = asFewAsNeeded(certain, isLow ? over : -over);
-  // The upper limit cannot be derived without the negative adds, even if the read is too high anyway.
-  const further = isLow ? [] : certain.slice(needed.length);
+  // The stated limit cannot be derived without these adds, even if the read is out of bounds anyway.
+  const further = isLow && needed.length > 0 ? [] : certain.slice(needed.length);
   const limit = isLow ? bounds.low : bounds.high;
   const deciding = [...needed, ...possible, ...further];
   return {
@@ -57,7 +57,7 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
       reason: bounds.low === bounds.high ? EXACT_REASON : RANGE_REASON,
     },
     steps: [
-      ...stepsOf(wrong, { certain, needed: isLow && needed.length > 0 ? needed : certain, possible }),
+      ...stepsOf(wrong, { certain, needed: [...needed, ...further], possible }),
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${resultOf(history, index)}.`,
     ],
     ops: inOrder([index, ...deciding.slice(0, LISTED_MAX).map((add) => add.index)]),
