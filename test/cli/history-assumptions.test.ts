@@ -775,6 +775,8 @@ describe('a file with unrelated columns', () => {
       names: fc.shuffledSubarray([...Object.keys(UNRELATED), 'txn', 'run', 'removed'], { minLength: 16 }),
       isRenamed: fc.boolean(),
     });
+    const fileCount = scaled(60, 1500);
+    let openCount = 0;
     const keepsVerdict = fc.property(
       file,
       async ({ numbers, hasDefect, layout, kinds, names, isRenamed }) => {
@@ -785,11 +787,16 @@ describe('a file with unrelated columns', () => {
             kinds.map((kind, i) => [isRenamed ? names[i] : kind, UNRELATED[kind]!(call, row, random)]),
           ),
         }));
-        const { valid, reasons, error } = await check(jsonLines(LAYOUTS[layout]!(calls)));
-        expect(valid, error?.message ?? reasons[0]).toBe(!hasDefect);
+        const { valid, alternatives = [], reasons, error } = await check(jsonLines(LAYOUTS[layout]!(calls)));
+        const isOpen = valid === 'unknown';
+        if (isOpen) openCount++;
+        const verdicts = isOpen ? alternatives.map((each) => each.valid) : [valid];
+        expect(verdicts, error?.message ?? reasons[0]).toContain(!hasDefect);
       },
     );
-    await fc.assert(keepsVerdict, { seed: 1, numRuns: scaled(60, 1500), endOnFailure: true });
+    await fc.assert(keepsVerdict, { seed: 1, numRuns: fileCount, endOnFailure: true });
+    // A permutation test at the level of 2 % must take some random columns for a part of the key.
+    expect(openCount / fileCount).toBeLessThanOrEqual(0.02);
   });
 });
 
@@ -1061,6 +1068,19 @@ it('gives the hint for the question on which the verdicts differ', async () => {
     'unknown',
     expect.stringContaining('whether a delete found its key'),
   ]);
+});
+
+it('offers a checker together with the options that rule out a reading which that checker could check', async () => {
+  const history = csv(
+    'client,op,key,value,start,end,attempt,result',
+    '2,write,x,v0,1799999999984,1800000000017,0,',
+    '1,read,x,v0,1800000000064,1800000000135,0,',
+    '2,delete,y,,1800000000185,1800000000225,0,0',
+    '1,read,x,v0,1800000000280,1800000000334,0,',
+    '2,delete,y,,1800000000366,1800000000433,1,0',
+    '1,delete,x,,1800000000463,1800000000537,0,0',
+  );
+  await expectChoice(history, '--ignore-fields attempt --checker linearizable', true);
 });
 
 it('shows a get of null as null', async () => {

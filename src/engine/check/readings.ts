@@ -63,7 +63,12 @@ export async function checkReadings(
   const notes = agree ? [...subject.notes, same] : subject.notes;
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
-  if (agree) return { subject: { ...subject, notes }, found };
+  if (agree) {
+    // An offered option may make a reading checkable that was left out, so it comes with this reading's own.
+    const isPartial = found.alternatives !== undefined && all.length < candidates.length;
+    const offered = isPartial ? { alternatives: choicesOf({ subject, found, choice }) } : {};
+    return { subject: { ...subject, notes }, found: { ...found, ...offered } };
+  }
   const open = disagreement(all);
   const isOffered = open.verdicts.some(({ valid }) => valid === true);
   const suggested = isOffered ? [] : await validSuggestion(subjects, request, withoutNotes(context));
