@@ -25,7 +25,8 @@ describe.runIf(CAN_SIMULATE)(withCompose('a simulated project under faults'), ()
   it.each([
     'clock',
     'crash-point --nemesis-targets write',
-    'disk-corrupt',
+    // A run corrupts only one of two nodes, and the worker has no volume.
+    'disk-corrupt --nemesis-targets store',
     'disk-error',
     'disk-full',
     'disk-slow',
