@@ -9,7 +9,7 @@ const SENTENCE_CHARS_MAX = 175;
 
 export function leadingSentences(story: Story, input: ConclusionInput): string[] {
   // A log line may be incidental, and a step-down means little by itself, so they displace no other fact.
-  // The error of an operation displaces none either.
+  // The quoted error of an operation does not count towards the length, so a long error displaces no fact.
   const facts = story.facts
     .filter(({ kind }) => kind !== 'log' && kind !== 'step-down')
     .map((fact) => (fact.kind === 'operation' ? { ...fact, error: undefined } : fact));
