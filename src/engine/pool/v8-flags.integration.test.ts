@@ -15,7 +15,7 @@ it('may be tuned while the optimizing compiler is at work', () => {
     import { tuneForSingleRun } from '${module}';
     const defaults = [
       '--max-inlined-bytecode-size=460 --max-inlined-bytecode-size-cumulative=920 --turbo-loop-peeling',
-      '--semi-space-growth-factor=2 --parallel-scavenge',
+      '--semi-space-growth-factor=2 --parallel-scavenge --invocation-count-for-turbofan=16000',
     ];
     const step = 'x = (x * 3 + 1) % 1009;'.repeat(8);
     for (let n = 0; n < 100; n++) {

@@ -26,6 +26,8 @@ const WORKER_FLAGS = [
 const SINGLE_RUN_FLAGS: readonly Tuning[] = [
   ['--max-inlined-bytecode-size-cumulative=60', '--max-inlined-bytecode-size-cumulative=920'],
   ['--no-turbo-loop-peeling', '--turbo-loop-peeling'],
+  // Most functions of a short run are fast enough in the code of Maglev, the cheaper optimizing compiler.
+  ['--invocation-count-for-turbofan=50000', '--invocation-count-for-turbofan=16000'],
   ['--semi-space-growth-factor=16', '--semi-space-growth-factor=2'],
   ['--no-parallel-scavenge', '--parallel-scavenge'],
 ];
