@@ -3,6 +3,7 @@ import type { FaultTraits, FaultVariant } from '../core/faults/fault-kind.ts';
 import type { AnomalySeverity } from '../core/verdict/anomaly-traits.ts';
 import { type Finding, isLibrary, KEY_PACKAGES_MAX, type Version } from '../views/finding.ts';
 import { faultNouns } from '../views/suite-failure.ts';
+import { plural } from './format.ts';
 
 const OUTCOMES: Readonly<Record<AnomalySeverity, string>> = {
   crash: 'A process exits',
@@ -24,17 +25,22 @@ const LIBRARY_NOUNS: Readonly<Partial<Record<Version['source'], string>>> = {
   gem: 'Ruby gem',
 };
 
-export type TitleData = Pick<Finding, 'severity' | 'faults' | 'keyPackages' | 'versions'>;
+export type TitleData = Pick<Finding, 'severity' | 'faults' | 'shrunkNodeCount' | 'keyPackages' | 'versions'>;
 
 export function findingTitle(finding: TitleData): string {
   const faults = [...new Set(finding.faults.map(faultName))];
   const situation =
     faults.length === 0
-      ? 'without any fault'
+      ? noFaultText(finding)
       : `after ${faults.length <= 2 ? faults.join(' and ') : 'several faults'}`;
   const software = namedSoftware(finding);
   const title = `${OUTCOMES[finding.severity]} ${situation}`;
   return software.length === 0 ? title : `${title}, with ${softwareText(software)}`;
+}
+
+/** A smaller cluster may fail by itself, for example without a quorum, where the original needs a fault. */
+function noFaultText({ shrunkNodeCount }: TitleData): string {
+  return `${shrunkNodeCount === undefined ? '' : `on ${plural(shrunkNodeCount, 'node')} `}without any fault`;
 }
 
 /** A client library often has the name of its server, so the text says what kind of package it is. */

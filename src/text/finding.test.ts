@@ -23,6 +23,7 @@ it.each([
   ],
   [{ faults: [{ kind: 'disk-full' }] }, 'A process exits after a full disk, with the npm package orm 1.0'],
   [{ keyPackages: [...'abcd'].map(library), faults: [] }, 'A process exits without any fault'],
+  [{ keyPackages: [], faults: [], shrunkNodeCount: 1 }, 'A process exits on 1 node without any fault'],
   [
     { keyPackages: [], faults: [{ kind: 'dns' }, {}, { kind: 'kill' }] },
     'A process exits after several faults',

@@ -42,6 +42,8 @@ export interface Finding {
   readonly cause: Cause;
   readonly on: string;
   readonly isShrunk: boolean;
+  /** Set if the run before shrinking may have had more nodes; see `shrunkNodeCountOf`. */
+  readonly shrunkNodeCount?: number | undefined;
   readonly versions: readonly Version[];
   /** The libraries among `versions` that the failure most likely concerns. */
   readonly keyPackages: readonly Version[];

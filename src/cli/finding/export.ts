@@ -7,6 +7,7 @@ import { isYamlFile } from '../../core/compose-files.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { faultTraits } from '../../core/faults/fault-kind.ts';
 import { maelstromCommandOf } from '../../core/maelstrom-command.ts';
+import { shrunkNodeCountOf } from '../../core/scenario.ts';
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import type { Provenance } from '../../core/verdict/run-result.ts';
 import type { Context } from '../../engine/context.ts';
@@ -128,6 +129,7 @@ export async function exportFinding(request: FindingRequest, context: Context): 
     ),
     on: path.basename(scenario.on),
     isShrunk: subject.isShrunk,
+    shrunkNodeCount: shrunkNodeCountOf(scenario, stored.result.scenario),
     versions: [...runtimeVersions(provenance), ...versions],
     keyPackages: keyPackages(versions, subject.cause.steps, texts, npmDependencies(inputs.read)),
     copied,
