@@ -228,11 +228,15 @@ export function originalRunText(scenario: Pick<Scenario, 'on'>): string {
   return isSimulated(scenario) ? 'the original simulated run' : `the original run on ${scenario.on}`;
 }
 
+export function nodesOfScenario({ nodeNames, nodes }: Scenario): readonly string[] {
+  return nodeNames ?? nodeIds(nodes);
+}
+
 /**
  * The number of a run's nodes, if shrinking has reduced it or may have done so. A reproduction file does not
  * record how many nodes the run had from which it was made.
  */
 export function shrunkNodeCountOf(scenario: Scenario, original: Scenario = scenario): number | undefined {
-  const countOf = ({ nodeNames, nodes }: Scenario): number => nodeNames?.length ?? nodes;
-  return isShrunk(original) || countOf(scenario) < countOf(original) ? countOf(scenario) : undefined;
+  const count = nodesOfScenario(scenario).length;
+  return isShrunk(original) || count < nodesOfScenario(original).length ? count : undefined;
 }

@@ -4,14 +4,13 @@
  */
 
 import { quoted } from '../core/escaping/shell-word.ts';
-import { shrunkNodeCountOf } from '../core/scenario.ts';
+import { nodesOfScenario, shrunkNodeCountOf } from '../core/scenario.ts';
 import {
   type Explanation,
   explain as explanationOf,
   FIRST_FINDING_REPLAYS,
   NOT_MEASURED,
 } from '../rca/explain.ts';
-import { nodesOfScenario } from '../rca/fewer-nodes.ts';
 import { dataPackets } from '../rca/steps/diagram.ts';
 import { nativeNodesOf } from '../rca/steps/native.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';

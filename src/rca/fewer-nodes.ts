@@ -2,12 +2,8 @@
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
-import { nodeIds, type Scenario } from '../core/scenario.ts';
+import { nodesOfScenario } from '../core/scenario.ts';
 import { isFault, nodesOf, withoutFaults } from './planned-faults.ts';
-
-export function nodesOfScenario({ nodeNames, nodes }: Scenario): readonly string[] {
-  return nodeNames ?? nodeIds(nodes);
-}
 
 export function* fewerNodes(best: Reproduction, pairs: readonly FaultPair[]): Generator<Reproduction> {
   const { scenario, plan } = best;

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { nodesOfScenario } from '../../src/core/scenario.ts';
 import { observe, stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
-import { nodesOfScenario } from '../../src/rca/fewer-nodes.ts';
 import { runStepLines } from '../../src/text/explain/steps.ts';
 
 const catalog = new Catalog();

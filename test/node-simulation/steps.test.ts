@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { nodesOfScenario } from '../../src/core/scenario.ts';
 import { stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
 import { pluginsOf } from '../../src/engine/shrink.ts';
 import { TRAITS } from '../../src/index.ts';
 import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
-import { nodesOfScenario } from '../../src/rca/fewer-nodes.ts';
 import { dataPackets } from '../../src/rca/steps/diagram.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { runStepLines } from '../../src/text/explain/steps.ts';

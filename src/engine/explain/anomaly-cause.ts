@@ -1,12 +1,17 @@
 /** The cause of one anomaly, from what the directory of its run holds. */
 
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { isSimulated, originalRunText, type Scenario, shrunkNodeCountOf } from '../../core/scenario.ts';
+import {
+  isSimulated,
+  nodesOfScenario,
+  originalRunText,
+  type Scenario,
+  shrunkNodeCountOf,
+} from '../../core/scenario.ts';
 import { leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import { stepDownOf } from '../../rca/conclusion/leadership.ts';
 import { conclusionOfStory } from '../../rca/conclusion/story-conclusion.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { isProcessLane } from '../../rca/lamport-diagram.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { timelineOf } from '../../rca/timeline.ts';

@@ -1,11 +1,11 @@
 /** Adds to a recorded replay what the experiments on its value show; see `rca/copies/follow-value.ts`. */
 import { isInPackage, shortPosition } from '../../core/code-position.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
+import { nodesOfScenario } from '../../core/scenario.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { SiteOf } from '../../rca/copies/clauses.ts';
 import { mayNeedCopies } from '../../rca/copies/conclusion.ts';
 import { followValue, leaderTermsOf, type Recorder, type Variant } from '../../rca/copies/follow-value.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { type ObservedReplay, unshrunkRun } from './observed-replay.ts';
 import { sourceLocator } from './source-frames.ts';
 

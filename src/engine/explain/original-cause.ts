@@ -1,10 +1,10 @@
 /** What the recording of the original run says about the cause, by itself and beside the shrunk run. */
 import type { Catalog } from '../../catalog.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
+import { nodesOfScenario } from '../../core/scenario.ts';
 import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
 import { isOtherCause } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import { diagnosisSentences } from '../../rca/conclusion/wording/diagnosis.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
 import type { Explained } from '../../views/explained.ts';
 import { type RecordedOriginal, recordWithActions } from '../shrink/recorded-original.ts';

@@ -1,5 +1,6 @@
 /** What the observed replay of a shrunk run says about its failure. `explain` and suites both use it. */
 import type { Catalog } from '../../catalog.ts';
+import { nodesOfScenario } from '../../core/scenario.ts';
 import { type ConclusionInput, conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { lostDiagnosis } from '../../rca/conclusion/mechanisms/lost-diagnosis.ts';
 import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
@@ -14,7 +15,6 @@ import { inMinimalRunWithoutFaults } from '../../rca/copies/finding.ts';
 import { keyActionsOf } from '../../rca/copies/key-actions.ts';
 import { pictureOf } from '../../rca/copies/picture.ts';
 import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import { firstViolationOf } from '../../text/explain/first-violation.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Shrinking } from '../../views/shrinking.ts';

@@ -1,8 +1,8 @@
 /** Shrinks a run on a real deployment to a fault schedule, and measures how often that reproduces it. */
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { nodesOfScenario } from '../../core/scenario.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
-import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { hadEffect, type Schedule } from '../../rca/schedule/schedule.ts';
 import { shrinkSchedule } from '../../rca/schedule/shrink-schedule.ts';

@@ -3,11 +3,10 @@
  * analysis of recorded calls, which takes long to load.
  */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { isSimulated, shrunkNodeCountOf } from '../../core/scenario.ts';
+import { isSimulated, nodesOfScenario, shrunkNodeCountOf } from '../../core/scenario.ts';
 import { anomalyOrigin, leadingAnomaly } from '../../core/verdict/leading-anomaly.ts';
 import { hasLostWitness } from '../../core/verdict/lost-witness.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
-import { nodesOfScenario } from '../fewer-nodes.ts';
 import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
 import { storyOf } from './story.ts';
 import { outcomeSentence } from './wording/outcome.ts';
