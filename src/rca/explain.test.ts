@@ -21,15 +21,18 @@ const REPLAY: RecordedReplay = {
 };
 
 /** The run fails if it has the kill, and it is kept until `decidedNs`. */
-async function findings(replaysMax: number, decidedNs = 6e8, isMinimal = false): Promise<string[]> {
+function findings(replaysMax: number, decidedNs = 6e8, isMinimal = false): Promise<string[]> {
+  const isFailing = (run) =>
+    run.plan.ops.length > 0 && (run.scenario.forks?.[0]?.atNs ?? Infinity) > decidedNs;
+  return findingsWith(isFailing, replaysMax, isMinimal);
+}
+
+async function findingsWith(isFailing, replaysMax: number, isMinimal: boolean): Promise<string[]> {
   let left = replaysMax;
   const observe = async (runs: readonly Reproduction[]) =>
     runs
       .filter(() => left-- > 0)
-      .map((run) => {
-        const fails = run.plan.ops.length > 0 && (run.scenario.forks?.[0]?.atNs ?? Infinity) > decidedNs;
-        return { fails, provenNs: 0, witness: [], traceHash: JSON.stringify(run) };
-      });
+      .map((run) => ({ fails: isFailing(run), provenNs: 0, witness: [], traceHash: JSON.stringify(run) }));
   const trials = {
     observe,
     tryAll: async (runs: readonly Reproduction[]) => (await observe(runs)).map(({ fails }) => fails),
@@ -82,6 +85,22 @@ it.each([0, 45, 75, 200])('concludes nothing from what %i replays could not meas
   expect(text).not.toMatch(/\/0\b|Timing matters|is lost|shifted/);
   expect(text.includes('is necessary')).toBe(replays >= 90);
   expect(text).toContain('the budget ran out');
+});
+
+it.each([70, Infinity])(
+  'finds a need for wrong clocks with %d replays, and says so once',
+  async (replays) => {
+    const all = await findingsWith(({ scenario }) => !scenario.whatIf?.trueClocks, replays, true);
+    expect(all.filter((line) => line.includes('clocks'))).toEqual([
+      'If all clocks are correct, 0/30 reruns fail instead of 30/30.',
+      expect.stringMatching(/^Even without a clock fault/),
+    ]);
+  },
+);
+
+it('does not blame clocks that only disturb the timing of the exact run', async () => {
+  const isFailing = ({ scenario }) => scenario.forks !== undefined || !scenario.whatIf?.trueClocks;
+  expect((await findingsWith(isFailing, Infinity, true)).join()).not.toContain('clocks');
 });
 
 it('does not shift a fault past its heal', () => {

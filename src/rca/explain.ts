@@ -140,6 +140,7 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
   for (const { fault, kind } of input.isMinimal ? [] : faults)
     for (const { plain, other } of await compared({ kind: 'without', fault }, fault.timeNs))
       counterfactuals.push({ fault, kind, withIt: plain, without: other });
+  const remedies = await clockRemedies(input, baseline);
   const curve = await curveOf(
     (atNs) => ratioOf(reproduction, atNs),
     curveStartNs(input),
@@ -153,8 +154,8 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
   const others = await tryChanges(input, otherChanges(input, messages, decisive));
   // These are summarized as a whole, so a part of them would mislead.
   const changeResults = trials.isOver ? [] : others;
-  const remedies: Remedy[] = [];
   for (const { change } of changeResults.filter(isRemedy)) {
+    if (change.kind === 'true-clocks' && needsWrongClocks({ remedies })) continue;
     const atNs = curve.find((point) => share(point) >= 1 / 2)?.atNs ?? 0;
     for (const { plain, other } of await compared(change, atNs))
       remedies.push({ change, withIt: other, without: plain });
@@ -181,6 +182,28 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
 export function isHigher(higher: Ratio, lower: Ratio): boolean {
   const tallyOf = ({ failing, futures }: Ratio) => ({ failing, runs: futures });
   return pValue(tallyOf(higher), tallyOf(lower)) <= SIGNIFICANCE;
+}
+
+/** Whether significantly fewer reruns fail with correct clocks. */
+export function needsWrongClocks({ remedies }: Pick<Explanation, 'remedies'>): boolean {
+  return remedies.some(
+    ({ change, withIt, without }) => change.kind === 'true-clocks' && isHigher(without, withIt),
+  );
+}
+
+/**
+ * The simulator's clocks may be wrong without any fault. No step of the run shows that, so this experiment
+ * precedes those that take most of the budget.
+ */
+async function clockRemedies(input: ExplainInput, baseline: Ratio): Promise<Remedy[]> {
+  const change: Change = { kind: 'true-clocks' };
+  if (!isHigher(baseline, { failing: 0, futures: RERUNS })) return [];
+  const [result] = await tryChanges(input, [change]);
+  if (!result?.passes) return [];
+  const withIt = await failureRatio(input.trials, changed(input.reproduction, change, input.pairs), 0);
+  return isHigher(baseline, withIt) && withIt.futures === RERUNS
+    ? [{ change, withIt, without: baseline }]
+    : [];
 }
 
 function isRemedy({ change, passes }: ChangeResult): boolean {

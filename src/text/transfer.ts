@@ -66,8 +66,8 @@ function caveats({ runs, failure, isObservable }: Transfer): string[] {
   if (unknown === runs.length)
     return ['No run reached a verdict, so this result says nothing about the bug.'];
   return [
-    'That does not rule the bug out: the simulator can choose a timing that is rare in real runs. ' +
-      'For more runs, raise --test-count.',
+    'That does not rule the bug out: the simulator can choose a timing that is rare in real runs, and ' +
+      'clocks that differ between nodes. For more runs, raise --test-count.',
   ];
 }
 

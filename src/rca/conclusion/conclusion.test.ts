@@ -486,7 +486,7 @@ describe('of many faults', () => {
       withIt: { failing: 25, futures: 30 },
       without: { failing: atMs === 5400 ? 0 : 24, futures: 30 },
     }));
-    expect(conclusionText(staleRead(many, { explanation: { counterfactuals } }))).toContain(
+    expect(conclusionText(staleRead(many, { explanation: { counterfactuals, remedies: [] } }))).toContain(
       '. n2 was killed at 5.400 s.',
     );
   });
@@ -589,6 +589,17 @@ it.each([
   const expected = `${start} failure needs no fault.`;
   expect(causeOfAnomaly(run, anomaly, undefined, [], original).conclusion).toContain(expected);
   if (original === undefined) expect(conclusionOfRun(run)).toContain(expected);
+});
+
+it('says that a failure without faults depends on wrong clocks', () => {
+  const [withIt, without] = [0, 30].map((failing) => ({ failing, futures: 30 }));
+  const explanation = {
+    counterfactuals: [],
+    remedies: [{ change: { kind: 'true-clocks' }, withIt, without }],
+  };
+  expect(conclusionText(staleRead([], { explanation }))).toContain(
+    'The failure needs no fault, but it depends on wrong clocks.',
+  );
 });
 
 it('quotes a rare log line, but none of a kind that preceded the fault', () => {

@@ -40,7 +40,7 @@ export interface ConclusionInput {
   readonly isMinimal?: boolean | undefined;
   /** The run is a result of shrinking, which may have ended early. */
   readonly isShrunk?: boolean | undefined;
-  readonly explanation?: Pick<Explanation, 'counterfactuals'> | undefined;
+  readonly explanation?: Pick<Explanation, 'counterfactuals' | 'remedies'> | undefined;
   /** The members of `faults` without which significantly fewer reruns on a real deployment fail. */
   readonly confirmed?: readonly FaultRecord[] | undefined;
 }

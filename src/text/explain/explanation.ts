@@ -7,6 +7,7 @@ import {
   type Decision,
   type Explanation,
   isHigher,
+  needsWrongClocks,
   type Ratio,
 } from '../../rca/explain.ts';
 import { nodesOf } from '../../rca/planned-faults.ts';
@@ -21,6 +22,9 @@ import { changeLines, changeText, faultAt, remedyLine, timingText } from './coun
 const SAMPLE_MIN = 10;
 const MAIN_FINDINGS_MAX = 4;
 const ROW_CHARS_MAX = 160;
+const CLOCK_ERROR =
+  "Even without a clock fault, the simulator makes the nodes' clocks slightly wrong, as on separate machines. " +
+  'Nodes that share one machine may not show this failure.';
 
 /** What the failure needs whatever the timing. The console shows only these findings. */
 export function mainFindingsOf(explanation: Explanation): string[] {
@@ -46,11 +50,14 @@ export function findingsOf(explanation: Explanation, cutoff: Cutoff): string[] {
  * the rate of the whole run is stated only if there is no other, and each fault's rate says where its
  * reruns start.
  */
-function rateLines({ baseline, counterfactuals, remedies }: Explanation, hasBaseline: boolean): string[] {
+function rateLines(explanation: Explanation, hasBaseline: boolean): string[] {
+  const { baseline, counterfactuals, remedies } = explanation;
+  const hasClockFault = explanation.faults.some(({ kind }) => kind === 'clock');
   const faults = counterfactuals.filter(({ withIt, without }) => isHigher(withIt, without));
   const lines = [
     ...faults.map(faultLine),
     ...remedies.filter(({ withIt, without }) => isHigher(without, withIt)).map(remedyLine),
+    ...(needsWrongClocks(explanation) && !hasClockFault ? [CLOCK_ERROR] : []),
   ];
   return lines.length > 0 || !hasBaseline || baseline.futures < SAMPLE_MIN ? lines : [latencyLine(baseline)];
 }

@@ -8,6 +8,7 @@ import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { NodeSpan } from '../../../views/node-spans.ts';
+import { needsWrongClocks } from '../../explain.ts';
 import type { ConclusionInput, Election, Fact, FaultSummary, OperationFact } from '../facts.ts';
 import { endMsOf, startMsOf } from '../scope.ts';
 import { faultCounts, faultText } from './faults.ts';
@@ -60,9 +61,10 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
 }
 
 /** A smaller cluster may fail by itself, for example without a quorum, where the original needs a fault. */
-export function noFaultClause({ shrunkNodeCount }: ConclusionInput): string {
+export function noFaultClause({ shrunkNodeCount, explanation }: ConclusionInput): string {
   const condition = shrunkNodeCount === undefined ? '' : `with ${nodeCountText(shrunkNodeCount)}, `;
-  return `${condition}the failure needs no fault`;
+  const exception = explanation && needsWrongClocks(explanation) ? ', but it depends on wrong clocks' : '';
+  return `${condition}the failure needs no fault${exception}`;
 }
 
 /** The message of an anomaly. That of an invariant is reordered, so that it starts with what happened. */
