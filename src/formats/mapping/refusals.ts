@@ -40,7 +40,8 @@ export function askAboutRefusals(draft: Draft): undefined {
 export function refusalHint(marks: readonly { column: Column }[]): string {
   return (
     `${quotedNames(marks.map(({ column }) => column.path))} may mark the updates that were refused, because ` +
-    'reads hardly return those with some of its values; --fields unacknowledged=NAME:VALUE lets them have no effect'
+    'reads hardly return the updates that have certain values there; with --fields unacknowledged=NAME:VALUE, ' +
+    'such an update need not take effect, and with an empty --fields unacknowledged= no column marks a refusal'
   );
 }
 
