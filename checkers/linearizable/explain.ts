@@ -368,7 +368,8 @@ class Explainer {
     if (fate === undefined) return [];
     const proof = shape.away.at(-1)!;
     const state = this.#state(this.#semantics.setsOf(proof.cls));
-    if (observation === undefined) return [`${state} was never seen after that: it looks lost.`];
+    if (observation === undefined)
+      return [`No operation that began after the end of ${this.#lastCall()} saw ${state}: it looks lost.`];
     return [
       `${state} was seen later, by ${this.#whose(observation)}, so that value was missing only temporarily.`,
     ];

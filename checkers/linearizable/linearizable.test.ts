@@ -77,7 +77,9 @@ describe('linearizable', () => {
       "process 2 read null at 0.03 s, but process 1's write of 5 had completed at 0.01 s",
     );
     expect(anomaly.message).toContain('nothing could set the state to null after it');
-    expect(anomaly.steps).toContain('5 was never seen after that: it looks lost.');
+    expect(anomaly.steps).toContain(
+      "No operation that began after the end of process 2's read saw 5: it looks lost.",
+    );
     expect(anomaly.specs).toEqual(['1 write', '2 read']);
   });
 

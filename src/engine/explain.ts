@@ -172,7 +172,7 @@ class Investigation {
       this.#context.observer.note(
         'skipping the optional experiments that show what the failure depends on, because their ' +
           `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; ` +
-          `they need at least --budget ${budgetS}s`,
+          `a second "explain" reuses the shrunk run, and needs at least --budget ${budgetS}s for them`,
       );
       return { ...first, shrinking, wantedBudgetMs: budgetS * 1000 };
     }

@@ -156,7 +156,7 @@ export class Clauses {
     const last = this.#promptOf(node, at);
     const isPrompted = last !== undefined && !isHeld(this.#trail.holding(last.from, last.sent));
     const prompt = isPrompted
-      ? `, after a message from ${last.from}, a node that did not have the write`
+      ? `, after a message from ${last.from}, a node without a stored copy of the write`
       : '';
     return [
       ...(term === undefined ? [] : [stepDownText(term)]),
