@@ -156,7 +156,7 @@ export class Clauses {
     const last = this.#promptOf(node, at);
     const isPrompted = last !== undefined && !isHeld(this.#trail.holding(last.from, last.sent));
     const prompt = isPrompted
-      ? `, after a message from ${last.from}, a node without a stored copy of the write`
+      ? `, after a message that ${last.from} had sent while it did not have the write`
       : '';
     return [
       ...(term === undefined ? [] : [stepDownText(term)]),
