@@ -21,6 +21,7 @@ it.each([
   [{ nemeses: ['kill'], pace: 'brief' }, [130]],
   [{ nemeses: ['kill'] }, []],
   [{ target: 'raft', nemeses: ['power'] }, []],
+  [{ target: 'stream', nemeses: ['kill'], pace: 'adaptive' }, [20, 30]],
   [{ target: 'raft', on: 'local', nemeses: ['kill'] }, [20, 30]],
   [{ target: 'raft', on: 'local', nemeses: [] }, []],
 ])('the longer recovery periods under %j are %j', async (input, periods) => {

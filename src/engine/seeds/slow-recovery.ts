@@ -43,8 +43,11 @@ const BACKOFF_RECOVERIES = [
   { intervalS: VERY_LONG_LOAD.nemesisIntervalS, recoveryS: 130 },
   { intervalS: LONG_LOAD.nemesisIntervalS, recoveryS: 30 },
 ] as const;
-/** An overloaded real system gets this long to work off its backlog, while `FittedRate` lowers the load. */
-const REAL_RECOVERY_S = 30;
+/**
+ * A system gets this long to work off a backlog. A real one may be overloaded until `FittedRate` has lowered
+ * the load. Under adaptive faults, any system may be down for the whole time limit while its input grows.
+ */
+const BACKLOG_RECOVERY_S = 30;
 /** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
 const FIRST_STEP_S = 20;
 /** Real time is expensive, so a real run is checked more often. */
@@ -122,8 +125,9 @@ export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): P
 
 /** Each longer recovery period that the faults or the machine justify, the shortest first. */
 export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Promise<RecoveryPeriod[]> {
-  const machineS = isSimulated(scenario) || scenario.nemeses.length === 0 ? 0 : REAL_RECOVERY_S;
-  const longestS = Math.max(await longRecoveryS(scenario, catalog), machineS);
+  const mayHaveBacklog = !isSimulated(scenario) || scenario.pace === 'adaptive';
+  const backlogS = mayHaveBacklog && scenario.nemeses.length > 0 ? BACKLOG_RECOVERY_S : 0;
+  const longestS = Math.max(await longRecoveryS(scenario, catalog), backlogS);
   // At this rate, the longest period costs too little more than the first step for both to pay.
   if (
     isSimulated(scenario) &&
