@@ -115,6 +115,12 @@ describe('node states', () => {
     expect(nodeStatesOf(spans, window).twoLeaders).toMatch(/^Two leaders from 4.200 s/);
   });
 
+  it('end a polled leadership at the last poll that saw it', () => {
+    const span = { node: 'n1', kind: 'leader', label: 'seen as leader', isObserved: true } as const;
+    const { states } = nodeStatesOf([{ ...span, fromMs: 0, lastSeenMs: 5200, untilMs: 5700 }], window);
+    expect(states[0]).toBe('n1: seen as leader from 0.000 s to 5.200 s');
+  });
+
   it('name a stale leader', () => {
     const spans = [leader('n2', 4, 3000, 5500), leader('n3', 5, 5400, 9000)];
     expect(nodeStatesOf(spans, window).twoLeaders).toBe(

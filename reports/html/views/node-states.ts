@@ -49,10 +49,11 @@ function mergedOf(spans: readonly NodeSpan[]): NodeSpan[] {
 }
 
 /** `n1: leader of metadata in term 3 from 1.000 s to 2.000 s` */
-function stateText({ node, kind, label, group, term, fromMs, untilMs }: NodeSpan): string {
+function stateText({ node, kind, label, group, term, fromMs, untilMs, lastSeenMs }: NodeSpan): string {
   const role = [group && `of ${group}`, term && `in term ${term}`].filter(Boolean);
   const state = role.length === 0 ? label : [kind, ...role].join(' ');
-  return `${node}: ${state} ${periodText(fromMs, untilMs)}`;
+  // A polled period ends at the first poll that no longer saw the claim.
+  return `${node}: ${state} ${periodText(fromMs, Math.max(fromMs, lastSeenMs ?? untilMs))}`;
 }
 
 /** Two leaders in one term violate election safety, even if they did not overlap. */
