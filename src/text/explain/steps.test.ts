@@ -21,6 +21,12 @@ it('cuts long SQL, but not its parameters or its result', () => {
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(200);
 });
 
+it('gives long notes a line each, and cuts none of them', () => {
+  const notes = ['a'.repeat(100), 'b'.repeat(100)];
+  const lines = linesOf([message({ notes })]).map((line) => line.trim());
+  expect(lines.slice(1)).toEqual(notes.map((note) => `↳ ${note}`));
+});
+
 it('shows a broadcast in one line, and counts the folded steps', () => {
   expect(linesOf([message(), message({ lanes: ['n1', 'n3'] }), message({ isFolded: true })])).toEqual([
     '     0.001 s  n1 → n2, n3  append',

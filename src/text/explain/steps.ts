@@ -19,7 +19,7 @@ export function runStepLines(
   { steps, frames, addresses, omitted, limits = [] }: RunSteps,
   report = 'the report',
 ): string[] {
-  const rows = selectedRows(steps, (step) => (detailOf(step) === '' ? 1 : 2));
+  const rows = selectedRows(steps, (step) => (detailsOf(step).length === 0 ? 1 : 2));
   const width = Math.min(WHO_WIDTH_MAX, Math.max(0, ...rows.map((row) => whoOf(row).length)));
   const names = new Map(addresses.map(({ node, address }) => [address, `<${node}>`]));
   const named = (text: string) => text.replace(IP_ADDRESS, (address) => names.get(address) ?? address);
@@ -31,9 +31,8 @@ export function runStepLines(
     const tail = source && `  (${source})`;
     const each = row.others.length > 0 && SENTENCES.includes(step.kind) ? 'each ' : '';
     const what = each + whatOf(step, named, LINE_LENGTH_MAX - (head + each + tail).length);
-    const detail = [cutCondition(step, what), detailOf(step)].filter(Boolean).map(named).join('; ');
-    const below = detail === '' ? [] : [clipped(`${' '.repeat(width + 16)}↳ ${detail}`, LINE_LENGTH_MAX)];
-    return [head + what + tail, ...below];
+    const details = [cutCondition(step, what), ...detailsOf(step)].filter(Boolean).map(named);
+    return [head + what + tail, ...detailLines(details, `${' '.repeat(width + 16)}↳ `)];
   });
   const folded = rows.reduce((count, { others }) => count - 1 - others.length, steps.length + omitted);
   const name = [...names.values()].find((each) => lines.some((line) => line.includes(each)));
@@ -87,14 +86,21 @@ function fitted(parts: readonly string[], room: number): string {
   return parts.map((part) => clipped(part, limit)).join('');
 }
 
-function detailOf({ notes: own = [], repeats, laterResponse = '', isWitness }: Step): string {
+/** Long details get a line each, because a cut across two of them could reverse their meaning. */
+function detailLines(details: readonly string[], prefix: string): string[] {
+  const joined = prefix + details.join('; ');
+  if (details.length > 0 && joined.length <= LINE_LENGTH_MAX) return [joined];
+  return details.map((each) => clipped(prefix + each, LINE_LENGTH_MAX));
+}
+
+function detailsOf({ notes: own = [], repeats, laterResponse = '', isWitness }: Step): readonly string[] {
   // The response to a step of the witness is shown anyway.
   const isNews = own.length === 0 && !isWitness && !/^(OK|QUEUED)?$/.test(laterResponse);
   const notes = isNews ? [`later response: ${laterResponse}`] : own;
-  if (repeats === undefined) return notes.join('; ');
+  if (repeats === undefined) return notes;
   const last = repeats.last === undefined ? '' : `, last as ${repeats.last}`;
   const again = `${plural(repeats.count, 'more time')} until ${moment(repeats.untilMs * 1e6)}${last}`;
-  return [...notes, again].join('; ');
+  return [...notes, again];
 }
 
 function clipped(text: string, lengthMax: number): string {
