@@ -75,7 +75,8 @@ type Finding = Misfit | null | undefined;
 const UNCHECKED_REAL_S_MAX = 60;
 
 const ADVICE =
-  'If your description is right, the system fails without faults; "check: false" beside the protocol lets the run show how.';
+  'If your description is right, the system fails without faults; "check: false" beside the protocol lets the run show how. ' +
+  'If the system was still starting, for example before its replicas had caught up, make "ready" or "setUp" wait for that.';
 
 /**
  * Makes the run, and throws `BadInputError` if the description does not fit. A description that has
