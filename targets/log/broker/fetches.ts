@@ -167,13 +167,14 @@ export class Fetches {
         return;
       }
       const seen = seenNow(replica);
+      // During the read, a deposed leader may truncate its log, and forget aborts until it has replayed them.
+      const aborted = fetch.isStable ? replica.log.producers.abortedIn(offset, below) : [];
       replica.log.read(offset, { bytesMax: fetch.bytesMax - bytes, below }, (batches) => {
         if (fetch.seen !== null && this.hasMissedTombstone(replica, offset, fetch.seen)) {
           respond(rejected('out-of-range'));
           return;
         }
         bytes += batches.length;
-        const aborted = fetch.isStable ? replica.log.producers.abortedIn(offset, below) : [];
         partitions.push({ partition, batches: batches.slice(), seen, aborted });
         next(i + 1);
       });
