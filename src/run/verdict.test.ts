@@ -153,3 +153,15 @@ it('a reason names a check by its label, and its subject stays the checker', () 
   const run = { scenario: { nemeses: [] }, history: History.of([]), faults: [], results, evidence: {} };
   expect(verdictOfRun(run).causes[0]).toMatchObject({ subject: 'any', message: 'weaker: x is lost' });
 });
+
+it('a function that never succeeded is untested only if it was not tried while the system was healthy', () => {
+  const stats = { untested: ['cas'], byF: {} };
+  const results = [{ checker: 'stats', valid: 'unknown', summary: '', anomalies: [], stats }];
+  const codeOf = (ops, faults) => verdict({ ops, faults, results, on: 'sim' })[1];
+  const timeout = (atS) => [atS, atS + 1, 'timeout', 'cas'];
+  expect(codeOf([timeout(0), BEFORE])).toBe('untested');
+  expect(codeOf([BEFORE, timeout(5), AFTER], [kill(5, 6)])).toBe('untested');
+  expect(codeOf([BEFORE, timeout(5), AFTER])).toBe('inconclusive');
+  expect(codeOf([BEFORE, timeout(6.5), AFTER], [kill(5, 6)])).toBe('inconclusive');
+  expect(codeOf([timeout(0)])).toBe('inconclusive');
+});

@@ -20,6 +20,7 @@ import { isUntested } from '../core/verdict/examined.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
+import { neverSucceededCode } from './never-succeeded.ts';
 import { scheduleOutcomes } from './schedule-outcomes.ts';
 import { idleTriggers } from './triggered-faults.ts';
 import { USER_CODE } from './user-errors.ts';
@@ -43,7 +44,7 @@ export function verdictOfRun(run: RunRecord): Reasoned {
     replayDifference === undefined
       ? []
       : [{ code: 'no-replay', message: `the run does not replay: ${replayDifference}` }];
-  const found = [...findings(relevantResults(run)), ...seenInCheck(run)];
+  const found = [...findings(run), ...seenInCheck(run)];
   const causes = [...noReplay, ...noResponse(run), ...found, ...gaps(run)];
   if (changedRecords === undefined) return reasoned(causes);
   // A soak shows only a seed's first reason. Beside an anomaly, a warning names the records.
@@ -104,31 +105,26 @@ function relevantResults(run: RunRecord): readonly CheckResult[] {
 }
 
 /** A hang or an error in the test's own code comes first, because the rest may follow from it. */
-function findings(results: readonly CheckResult[]): Reason[] {
+function findings(run: RunRecord): Reason[] {
+  const results = relevantResults(run);
   const first = (name: string, all: readonly CheckResult[]) =>
     all.toSorted((a, b) => Number(b.checker === name) - Number(a.checker === name));
   const unknown = results.filter(({ valid }) => valid === 'unknown');
-  return [...first(HANG, invalidBySeverity(results)), ...first(USER_CODE, unknown)].map(findingOf);
+  return [...first(HANG, invalidBySeverity(results)), ...first(USER_CODE, unknown)].map((result) =>
+    findingOf(result, run),
+  );
 }
 
-function findingOf(result: CheckResult): Reason {
+function findingOf(result: CheckResult, run: RunRecord): Reason {
   const { checker: subject, label = subject, valid, summary, anomalies } = result;
   if (valid !== false) {
-    const code = isOnlyRejected(result) ? 'only-rejected' : isUntested(result) ? 'untested' : 'inconclusive';
+    const code = neverSucceededCode(result, run) ?? (isUntested(result) ? 'untested' : 'inconclusive');
     return { code, subject, message: `${label}: ${summary}` };
   }
   const [anomaly] = anomalies;
   const position = subject === HANG ? (anomaly?.steps?.slice(0, 1) ?? []) : [];
   const message = `${label}: ${[anomaly?.message ?? summary, ...position].join(', ')}`;
   return { code: 'anomaly', subject, message };
-}
-
-/** The functions that never succeeded were evaluated and rejected, such as a compare-and-set. */
-function isOnlyRejected({ checker, stats }: CheckResult): boolean {
-  if (checker !== 'stats') return false;
-  const byF = (stats?.byF ?? {}) as Record<string, { errors?: Record<string, number> }>;
-  const untested = (stats?.untested ?? []) as readonly string[];
-  return untested.length > 0 && untested.every((f) => Object.keys(byF[f]?.errors ?? {}).some(isRejection));
 }
 
 function gaps(run: RunRecord): Reason[] {
