@@ -47,7 +47,7 @@ export const csv: HistoryFormat = {
     const names = hasHeader ? header.names : header.names.map((_, i) => `column${i + 1}`);
     if (hasHeader) for (let line = 0; line <= header.line; line++) nextLine(window);
     else sink.startWithoutHeader();
-    const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
+    const twice = repeatedName(names);
     if (twice !== undefined) throw new LineError(`the header has the column "${excerpt(twice)}" twice`);
     const readers = names.map((name) => sink.cellReader(name, delimiter !== ','));
     const empty: Record<string, unknown> = Object.fromEntries(
@@ -89,6 +89,15 @@ function isData(cells: readonly string[]): boolean {
     cells.some((cell) => /^-?\d+(\.\d+)?$/.test(cell)) &&
     cells.some((cell, i) => cell !== String(i))
   );
+}
+
+function repeatedName(names: readonly string[]): string | undefined {
+  const seen = new Set<string>();
+  for (const name of names) {
+    if (seen.has(name)) return name;
+    if (name !== '') seen.add(name);
+  }
+  return undefined;
 }
 
 function headersIn(text: string): Header[] {

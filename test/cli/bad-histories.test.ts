@@ -109,6 +109,11 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
     text: EDN.replace('}', ', :f :r}'),
     says: /line 1: a map has the key "f" twice/,
   },
+  'with a column twice, after two columns without a name': {
+    file: 'a.csv',
+    text: 'type,,,process,f,value,f\n',
+    says: /line 1: the header has the column "f" twice/,
+  },
   'with a nameless colon': { ...edn, text: '{: 1}', says: /line 1: a colon without a name/ },
   'that is a number': { file: 'a.json', text: '42', says: /line 1: not an operation but 42/ },
   'that is prose': {
