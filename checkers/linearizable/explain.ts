@@ -392,7 +392,8 @@ class Explainer {
       (call) => call.call > witness.last.ret && call.ret !== NEVER && needsOf(call) !== ILLEGAL,
     );
     const observation = after.find((call) => needsOf(call) === state);
-    if (observation !== undefined) return { fate: 'hidden', observation };
+    if (observation !== undefined)
+      return this.#mayBeSetAgain(proof, observation) ? {} : { fate: 'hidden', observation };
     const isOld = (call: Call) => needsOf(call) === old;
     const last = after.at(-1);
     const wentOn = after.some((call) => isOld(call) && !this.#semantics.isPure(call.cls));
@@ -402,6 +403,19 @@ class Explainer {
       after.some((call) => !isOld(call) && history.nodeOf(call.call) !== history.nodeOf(last.call)) ||
       unreadPrimaries(history, last.call).has(history.nodeOf(proof.call)!);
     return mayLag ? {} : { fate: 'lost' };
+  }
+
+  /** Whether the observation may have seen the effect of another call that sets the same state as `proof`. */
+  #mayBeSetAgain(proof: Call, observation: Call): boolean {
+    const state = this.#semantics.setsOf(proof.cls);
+    return this.#input.part.calls.some(
+      ({ cls, call, ret }) =>
+        this.#semantics.setsOf(cls) === state &&
+        call !== proof.call &&
+        call !== observation.call &&
+        call < observation.ret &&
+        ret > this.#witness.last.call,
+    );
   }
 
   #furthest(): string[] {

@@ -67,6 +67,22 @@ describe('linearizable', () => {
     );
   });
 
+  it.each([
+    ['began later', [[8, 'write 6', 55, 58]], undefined],
+    ['was pending', [[8, 'write 6', 25, 65]], undefined],
+    ['began after that read', [[8, 'write 6', 80, 90]], 'hidden'],
+    ['had completed before', [[8, 'write 6', 12, 15]], 'hidden'],
+  ])('says whether a value has reappeared, if another write of it %s', (_, other, fate) => {
+    const { detail, steps } = anomalyOf([
+      [3, 'write 4', 0, 10],
+      [7, 'write 6', 20, 30],
+      [12, 'read 4', 40, 50],
+      [9, 'read 6', 60, 70],
+      ...other,
+    ]);
+    expect([detail.fate, steps.join().includes('only temporarily')]).toEqual([fate, fate === 'hidden']);
+  });
+
   it('explains a lost write, after which only the first value is read', () => {
     const anomaly = anomalyOf([
       [1, 'write 5', 0, 10],
