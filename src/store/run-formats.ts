@@ -306,6 +306,7 @@ const leaderships = v.optional(
       node: string,
       fromMs: number,
       untilMs: v.nullable(number),
+      earliestMs: v.optional(number),
       lastSeenMs: v.optional(number),
       isDemoted: v.optional(v.literal(true)),
     }),
@@ -491,7 +492,9 @@ const copies = v.object({
           file: v.optional(string),
         }),
       ),
-      leader: v.array(v.object({ ...COPY_PERIOD, lastSeenMs: v.optional(copyMs) })),
+      leader: v.array(
+        v.object({ ...COPY_PERIOD, earliestMs: v.optional(copyMs), lastSeenMs: v.optional(copyMs) }),
+      ),
       down: v.array(v.object(COPY_PERIOD)),
     }),
   ),

@@ -20,6 +20,8 @@ export interface HeldCopy extends CopyPeriod {
 }
 
 export interface LeaderClaim extends CopyPeriod {
+  /** If the role was polled: the claim began between this time and `fromMs`. */
+  readonly earliestMs?: number;
   /** If the role was polled: the claim is certain only until this time, and ended before `untilMs`. */
   readonly lastSeenMs?: number;
 }

@@ -134,6 +134,29 @@ describe('a write that is gone', () => {
     expect(diagnosis.stage).toBe('replicated');
   });
 
+  it('is said to precede the election only if the polls show that', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
+    const { finding } = (await explained('failover', ops)).replay;
+    const [first, second] = finding.leaders.terms;
+    const polledAt = (earliestMs) => findingOf(finding, finding.path, [first, { ...second, earliestMs }]);
+    const textOf = (polled) => findingSentences(polled, [], () => undefined).join();
+    expect(textOf(polledAt(2200))).toContain('acknowledged before its election');
+    expect(textOf(polledAt(2200))).not.toContain('may already have led');
+    expect(textOf(polledAt(2000))).toMatch(/around the time of its election.*2\.000 s.*may already have led/);
+    expect(pictureOf(polledAt(2000), []).lanes[1].leader).toMatchObject([{ earliestMs: 2000 }]);
+  });
+
+  it('names the direction of a partition that has spared the messages to the node', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
+    const { finding, faults } = (await explained('failover', ops)).replay;
+    const textOf = (link) => {
+      const oneWay = faults.map((each) => ({ ...each, links: [link] }));
+      return findingSentences(finding, oneWay, () => undefined).join();
+    };
+    expect(textOf(['db-2', 'db-1'])).toContain('which affected only the direction from db-2 to db-1, but');
+    expect(textOf(['db-1', 'db-2'])).toMatch(/during the partition that began at [\d.]+ s, but/);
+  });
+
   it('was dropped for the new leader, and not for the node that had spoken last', async () => {
     const heal = fault(3, 'stop-partition', ['db-1']);
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), heal, op(8, 1, 'read')];

@@ -95,6 +95,17 @@ describe('the picture', () => {
     expect(legend.map(({ kind }) => kind)).toContain('unpolled');
   });
 
+  it('leaves the role open before the first poll that saw it', () => {
+    const lane = {
+      node: 'n1',
+      held: [],
+      down: [],
+      leader: [{ earliestMs: 600, fromMs: 1100, untilMs: null }],
+    };
+    const { alternative } = copiesView({ ...unsynced, lanes: [lane] });
+    expect(alternative[1].text).toContain('role unknown from 0.600 s to 1.100 s; leader from 1.100 s');
+  });
+
   it('has a text alternative', () => {
     expect(copiesView(unsynced).alternative.slice(0, 2)).toEqual([
       {

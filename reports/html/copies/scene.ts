@@ -108,12 +108,17 @@ function chosenLanes({ lanes, marks }: Copies): CopyLane[] {
   return lanes.filter((lane) => kept.has(lane));
 }
 
-/** A node may have stopped leading at any time after the last poll that saw it lead. */
-function leaderItems({ fromMs, untilMs, lastSeenMs }: CopyLane['leader'][number]): Item[] {
-  const seen = bar('leader', 'leader', 'role', { fromMs, untilMs: lastSeenMs ?? untilMs });
-  if (lastSeenMs === undefined) return [seen];
-  const unseen = bar('unpolled', 'role unknown', 'role', { fromMs: lastSeenMs, untilMs });
-  return [seen, { ...unseen, isLabelOptional: true }];
+/** A node may have begun or stopped leading at any time between two polls. */
+function leaderItems({ fromMs, untilMs, earliestMs, lastSeenMs }: CopyLane['leader'][number]): Item[] {
+  const unpolled = (period: Period): Item => ({
+    ...bar('unpolled', 'role unknown', 'role', period),
+    isLabelOptional: true,
+  });
+  return [
+    ...(earliestMs === undefined ? [] : [unpolled({ fromMs: earliestMs, untilMs: fromMs })]),
+    bar('leader', 'leader', 'role', { fromMs, untilMs: lastSeenMs ?? untilMs }),
+    ...(lastSeenMs === undefined ? [] : [unpolled({ fromMs: lastSeenMs, untilMs })]),
+  ];
 }
 
 /** A file's `written` period may continue after the sync, but "not synced" is true only until then. */

@@ -8,6 +8,8 @@ import { NS_PER_MS } from '../time.ts';
 export interface LeaderPeriod {
   readonly node: NodeId;
   readonly fromMs: number;
+  /** The start of the previous successful poll. The node's role from then to `fromMs` is not known. */
+  readonly earliestMs?: number;
   /** Null if the node still led at the end of the run. */
   readonly untilMs: number | null;
   /** The start of the last poll that saw the claim. The node's role from then to `untilMs` is not known. */
@@ -23,7 +25,7 @@ export interface RoleChange {
   readonly timeNs: number;
   readonly leads: boolean;
   readonly isDemoted?: boolean;
-  /** How long ago the last poll began that saw the previous role. */
+  /** How long ago the last poll began that saw a previous role. */
   readonly unseenMs?: number | undefined;
   readonly group?: string;
 }
@@ -40,7 +42,13 @@ export class LeadershipLog {
     const [index, atMs] = [this.#open.get(key), timeNs / NS_PER_MS];
     if (leads && index === undefined) {
       this.#open.set(key, this.#periods.length);
-      this.#periods.push({ node, fromMs: atMs, untilMs: null, ...(group !== '' && { group }) });
+      this.#periods.push({
+        node,
+        fromMs: atMs,
+        ...(unseenMs !== undefined && { earliestMs: atMs - unseenMs }),
+        untilMs: null,
+        ...(group !== '' && { group }),
+      });
     } else if (!leads && index !== undefined) {
       this.#periods[index] = {
         ...this.#periods[index]!,

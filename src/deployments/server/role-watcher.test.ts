@@ -18,3 +18,26 @@ it('a leadership is certain only until the start of the last poll that saw it', 
   expect(log.before(2000)).toEqual([{ node: 'n1', fromMs: 100, lastSeenMs: 500, untilMs: 1100 }]);
   expect(log.before(1050)).toEqual([{ node: 'n1', fromMs: 100, untilMs: null }]);
 });
+
+it.each([
+  ['follower', 500],
+  ['no response', 0],
+])('a leadership may have begun at the last successful poll, after %s', async (second, earliestMs) => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = { ...REAL_CLOCK, monotonicMs: () => Date.now() };
+  const [watcher, log] = [new RoleWatcher(clock), new LeadershipLog()];
+  watcher.onChange = (node, role, unseenMs) =>
+    log.add({ node, timeNs: Date.now() * 1e6, leads: role === 'leader', unseenMs });
+  const roles = ['follower', second, 'leader'];
+  const ask = async () => {
+    await sleep(100, clock);
+    const role = roles.shift();
+    if (role === 'no response') throw new Error(role);
+    return role;
+  };
+  watcher.watch([{ id: 'n1' }], { intervalMs: 400, timeoutMs: 1000, ask });
+  await vi.advanceTimersByTimeAsync(1200);
+  watcher.close();
+  expect(log.before(2000)).toEqual([{ node: 'n1', earliestMs, fromMs: 1100, untilMs: null }]);
+});

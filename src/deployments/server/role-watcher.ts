@@ -16,7 +16,7 @@ export interface RoleProbe {
 }
 
 export class RoleWatcher {
-  /** Receives each change of a node's role. The last poll that saw the old role began `unseenMs` ago. */
+  /** Receives each change of a node's role. The last poll that saw a role began `unseenMs` ago. */
   onChange: (node: NodeId, role: string, unseenMs: number | undefined) => void = () => {};
   readonly #clock: ControlClock;
   readonly #roles = new Map<NodeId, string>();
@@ -40,7 +40,7 @@ export class RoleWatcher {
     if (role === this.roleOf(node)) return;
     this.#roles.set(node, role);
     const seenMs = this.#seenMs.get(node);
-    this.#seenMs.delete(node);
+    if (role !== UNKNOWN_ROLE) this.#seenMs.delete(node);
     this.onChange(node, role, seenMs === undefined ? undefined : this.#clock.monotonicMs() - seenMs);
   }
 
@@ -72,7 +72,7 @@ export class RoleWatcher {
       });
       if (!this.#outdated.has(node.id) && !this.#isClosed) {
         this.set(node.id, role);
-        this.#seenMs.set(node.id, startMs);
+        if (role !== UNKNOWN_ROLE) this.#seenMs.set(node.id, startMs);
       }
       await sleep(intervalMs, this.#clock);
     }

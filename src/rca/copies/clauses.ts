@@ -77,6 +77,15 @@ function lossDetail(loss: Loss): string {
   return loss.removal === 'name' ? `, because the name of ${path} was not synced` : '';
 }
 
+/** Empty unless the fault spared the messages to the node, and hit only those that the node sent back. */
+function direction({ links }: FaultRecord, node: string, senders: readonly string[]): string {
+  if (links === undefined || links.some(([from, to]) => senders.includes(from!) && to === node)) return '';
+  const receivers = senders.filter((sender) => links.some(([from, to]) => from === node && to === sender));
+  return receivers.length === 0
+    ? ''
+    : `, which affected only the direction from ${node} to ${listed(receivers)}`;
+}
+
 export class Clauses {
   readonly #finding: Finding;
   readonly #trail: Trail;
@@ -251,7 +260,8 @@ export class Clauses {
     const { atMs, untilMs } = fault;
     const isOver = (untilMs ?? NEVER) < differences.msAt(this.#finding.at);
     const name = `the ${faultNoun(fault)} ${isOver ? `from ${moment(atMs)} to ${moment(untilMs!)}` : `that began at ${moment(atMs)}`}`;
-    if ((untilMs ?? NEVER) >= differences.msAt(from)) return `during ${name}`;
+    if ((untilMs ?? NEVER) >= differences.msAt(from))
+      return `during ${name}${direction(fault, node, senders)}`;
     // TCP waits ever longer between its retransmissions, so a link stays silent after a heal.
     const healed = differences.momentAt(untilMs!);
     const hasRecovered = this.#trail.transfers.some(

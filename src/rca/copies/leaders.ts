@@ -14,7 +14,9 @@ export class Leaders {
   constructor(all: readonly NodeSpan[], trail: Trail) {
     // Nothing shows which of a system's named groups has the data, and a leader may only coordinate.
     const terms = all.filter(({ node, group }) => group === undefined && trail.nodes.includes(node));
-    this.terms = terms.some((term) => hasOrdered(term, trail)) ? terms : [];
+    this.terms = terms.some((term) => hasOrdered(term, trail))
+      ? terms.map((term) => sinceRestart(term, trail))
+      : [];
     this.#trail = trail;
   }
 
@@ -45,6 +47,16 @@ export class Leaders {
   successorOf({ node, fromMs }: NodeSpan, moment: number): NodeSpan | undefined {
     return this.begunBy(moment).findLast((term) => term.node !== node && term.fromMs > fromMs);
   }
+}
+
+/** A polled term cannot have begun before the node's process did. */
+function sinceRestart(term: NodeSpan, trail: Trail): NodeSpan {
+  if (term.earliestMs === undefined) return term;
+  const restartsMs = trail
+    .downtimesOf(term.node)
+    .filter(({ until }) => until !== NEVER)
+    .map(({ until }) => trail.differences.msAt(until));
+  return { ...term, earliestMs: Math.max(term.earliestMs, ...restartsMs.filter((ms) => ms <= term.fromMs)) };
 }
 
 /** Whether the node had the value during this term, and no other node had stored the value before that. */

@@ -37,7 +37,9 @@ export function pictureOf(finding: Finding, faults: readonly FaultRecord[]): Cop
     node,
     held: shown(heldCopies(trail, node)),
     leader: shown(
-      finding.leaders.terms.filter((term) => term.node === node).map((term) => claimOf(term, untilMs)),
+      finding.leaders.terms
+        .filter((term) => term.node === node)
+        .map((term) => claimOf(term, fromMs, untilMs)),
     ),
     down: shown(trail.downtimesOf(node).map(({ from, until }) => periodOf(trail, from, until))),
   });
@@ -64,8 +66,15 @@ export function pictureOf(finding: Finding, faults: readonly FaultRecord[]): Cop
   };
 }
 
-function claimOf({ fromMs, untilMs, lastSeenMs = Infinity }: NodeSpan, endMs: number): LeaderClaim {
-  return { fromMs, untilMs, ...(lastSeenMs < endMs && { lastSeenMs: Math.max(fromMs, lastSeenMs) }) };
+/** The claim has the bounds of its polls only where they fall into the picture. */
+function claimOf(term: NodeSpan, startMs: number, endMs: number): LeaderClaim {
+  const { fromMs, untilMs, earliestMs, lastSeenMs = Infinity } = term;
+  return {
+    fromMs,
+    untilMs,
+    ...(earliestMs !== undefined && fromMs > startMs && { earliestMs }),
+    ...(lastSeenMs < endMs && { lastSeenMs: Math.max(fromMs, lastSeenMs) }),
+  };
 }
 
 function periodOf({ differences }: Trail, from: number, until: number): CopyPeriod {

@@ -1,7 +1,7 @@
 /** The sentences for a finding: the acknowledgement, what became of the copies, and the read. */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
-import { listed, nodesText, sentence } from '../conclusion/wording/phrases.ts';
+import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import type { LaterRead } from './later-read.ts';
@@ -33,8 +33,10 @@ function headlineOf(finding: KnownFinding): string {
       return 'Every copy of a write was lost';
     case 'forgotten':
       return `${finding.node} lost a write in a crash, and then served a read without it`;
-    case 'failover':
-      return `The new leader ${finding.election.node} lacked a write that had been acknowledged before its election`;
+    case 'failover': {
+      const when = mayHaveLed(finding, finding.election) ? 'around the time of' : 'before';
+      return `The new leader ${finding.election.node} lacked a write that had been acknowledged ${when} its election`;
+    }
     case 'former-leader-write':
       return `The former leader ${finding.node} accepted a write that its successor lacked`;
     case 'former-leader-read':
@@ -85,7 +87,8 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const isEarly = ([, loss]: [string, Loss]): boolean => trail.differences.msAt(loss.at) <= leader.fromMs;
       const [early, late] = [lost.filter(isEarly), lost.filter((each) => !isEarly(each))];
       const before = [...say.state(leader.node), ...say.losses(early)];
-      return [spread, before, [say.election(leader), ...say.losses(late), ...read]];
+      const doubt = mayHaveLed(finding, leader) ? [unknownOrder(leader)] : [];
+      return [spread, before, [say.election(leader), ...say.losses(late), ...read], doubt];
     }
     case 'former-leader-write': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} had not stepped down`;
@@ -154,6 +157,18 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       return [[say.exposure()], [first!, ...restarted, say.sending(origin, 'it', trail), second!]];
     }
   }
+}
+
+/** Whether a term that a poll noticed after the acknowledgement may have begun before it. */
+function mayHaveLed({ trail, exposure }: Finding, { earliestMs }: NodeSpan): boolean {
+  return earliestMs !== undefined && earliestMs < trail.differences.msAt(exposure.response.sent);
+}
+
+function unknownOrder({ node, earliestMs }: NodeSpan): string {
+  return (
+    `no poll saw the role of ${node} from ${moment(earliestMs!)} until its election was noticed, ` +
+    'so it may already have led at the acknowledgement; declare `leader` as a log pattern to get the exact time'
+  );
 }
 
 function possibleReasons(node: string, later: LaterRead | undefined): string[] {

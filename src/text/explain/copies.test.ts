@@ -70,6 +70,13 @@ it('claims a polled role only until the last poll that saw it', () => {
   );
 });
 
+it('dates the start of a polled role between two polls', () => {
+  const lane = { node: 'n1', held: [], down: [], leader: [{ earliestMs: 200, fromMs: 700, untilMs: null }] };
+  expect(copiesLines({ ...unsynced, lanes: [lane] })[1]).toContain(
+    'leader from some time between 0.200 s and 0.700 s',
+  );
+});
+
 it('states the extent of a loss after its symptom, and shows key log lines beside many faults', () => {
   const row = (kind, text, more) => ({ kind, text, atMs: 0, lanes: ['n1'], ...more });
   const faults = Array.from({ length: 16 }, () => row('fault', 'kill'));

@@ -106,7 +106,9 @@ function phrase(what: string, atMs: number, remark: string = ''): Phrase {
 }
 
 function periodPhrase(period: LeaderClaim): Phrase {
-  return { atMs: period.fromMs, text: `from ${time(period.fromMs)}${endText(period)}` };
+  const { fromMs, earliestMs } = period;
+  const start = earliestMs === undefined ? '' : `some time between ${time(earliestMs)} and `;
+  return { atMs: fromMs, text: `from ${start}${time(fromMs)}${endText(period)}` };
 }
 
 function endText({ untilMs, lastSeenMs }: LeaderClaim): string {
