@@ -71,3 +71,17 @@ it.each([
   const { valid, anomalies } = linearizable({ model: 'cas-register' }).check(history, contextOf({}));
   expect([valid, anomalies[0].detail.fate]).toEqual([false, fate]);
 });
+
+it.each([
+  ['n2', 'so that value was missing only temporarily'],
+  ['n1', 'but on another node'],
+])('a value that n2 has missed is seen later on %s', (node, words) => {
+  const history = historyFrom([
+    ['n1', 'write', 1],
+    ['n1', 'write', 2],
+    ['n2', 'read', 1],
+    [node, 'read', 2],
+  ]);
+  const { anomalies } = linearizable({ model: 'cas-register' }).check(history, contextOf({}));
+  expect(anomalies[0].steps.join()).toContain(words);
+});

@@ -370,9 +370,12 @@ class Explainer {
     const state = this.#state(this.#semantics.setsOf(proof.cls));
     if (observation === undefined)
       return [`No operation that began after the end of ${this.#lastCall()} saw ${state}: it looks lost.`];
-    return [
-      `${state} was seen later, by ${this.#whose(observation)}, so that value was missing only temporarily.`,
-    ];
+    const seen = `${state} was seen later, by ${this.#whose(observation)}`;
+    const { history } = this.#input;
+    // A former leader keeps showing a write that its successor never gets.
+    return history.nodeOf(observation.call) === history.nodeOf(this.#witness.last.call)
+      ? [`${seen}, so that value was missing only temporarily.`]
+      : [`${seen}, but on another node than ${this.#lastCall()}, so the nodes may still have disagreed.`];
   }
 
   /**
