@@ -214,6 +214,15 @@ describe('a read that misses a write', () => {
     expect(text).toContain('db-2 answered the read from the state of db-3');
   });
 
+  it.each([
+    ['no-apply,no-disk', true],
+    ['no-apply', false],
+  ])('may have lacked a copy that only a message shows: %s', async (flaws, isInDoubt) => {
+    const { text } = await explained(flaws, [op(2, 0, 'write', 4711), op(3, 2, 'read')]);
+    expect(text).toContain('db-3 had received a write, but served a read without it');
+    expect(text.includes('db-1 may have sent db-3 only data about the write')).toBe(isInDoubt);
+  });
+
   it('was answered by a former leader', async () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 1, 'write', 4711), op(4, 0, 'read')];
     const { text } = await explained('failover', ops);

@@ -37,9 +37,7 @@ export function pictureOf(finding: Finding, faults: readonly FaultRecord[]): Cop
     node,
     held: shown(heldCopies(trail, node)),
     leader: shown(
-      finding.leaders.terms
-        .filter((term) => term.node === node)
-        .map((term) => claimOf(term, fromMs, untilMs)),
+      finding.leaders.terms.filter((term) => term.node === node).map((term) => claimOf(term, untilMs)),
     ),
     down: shown(trail.downtimesOf(node).map(({ from, until }) => periodOf(trail, from, until))),
   });
@@ -66,13 +64,12 @@ export function pictureOf(finding: Finding, faults: readonly FaultRecord[]): Cop
   };
 }
 
-/** The claim has the bounds of its polls only where they fall into the picture. */
-function claimOf(term: NodeSpan, startMs: number, endMs: number): LeaderClaim {
+function claimOf(term: NodeSpan, endMs: number): LeaderClaim {
   const { fromMs, untilMs, earliestMs, lastSeenMs = Infinity } = term;
   return {
     fromMs,
     untilMs,
-    ...(earliestMs !== undefined && fromMs > startMs && { earliestMs }),
+    ...(earliestMs !== undefined && { earliestMs }),
     ...(lastSeenMs < endMs && { lastSeenMs: Math.max(fromMs, lastSeenMs) }),
   };
 }

@@ -4,7 +4,6 @@ import type { NodeSpan } from '../../views/node-spans.ts';
 import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
-import type { LaterRead } from './later-read.ts';
 import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
 
 /** The clauses of a longer sentence become sentences of their own. */
@@ -135,7 +134,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const received = trail.memoryOf(node)[0]?.from ?? at;
       const downtime = trail.downtimesOf(node).find(({ from, until }) => from > received && until < at);
       const state = [...say.state(node), ...(downtime ? [say.restart(node, downtime)] : [])];
-      const doubt = finding.kind === 'not-applied' ? possibleReasons(node, path?.later) : [];
+      const doubt = finding.kind === 'not-applied' ? possibleReasons(finding, node) : [];
       return [[say.exposure()], [...state, ...missed], say.laterRead(), doubt];
     }
     // The node that stored both writes may be innocent, so the sentences do not dwell on its copies.
@@ -171,9 +170,14 @@ function unknownOrder({ node, earliestMs }: NodeSpan): string {
   );
 }
 
-function possibleReasons(node: string, later: LaterRead | undefined): string[] {
-  const unapplied = later === undefined ? 'not have applied the write yet' : 'have ignored the write';
-  return [`${node} may ${unapplied}, or may have replaced or discarded it`];
+function possibleReasons({ trail, path, at }: Finding, node: string): string[] {
+  const unapplied = path?.later === undefined ? 'not have applied the write yet' : 'have ignored the write';
+  const reasons = `${node} may ${unapplied}, or may have replaced or discarded it`;
+  const sender = trail.receiptsOf(node, at).at(-1)?.from;
+  if (sender === undefined || !trail.nodes.includes(sender) || trail.holding(node, at).state !== 'memory')
+    return [reasons];
+  // The experiment finds every message that depends on the value.
+  return [reasons, `${sender} may have sent ${node} only data about the write, such as a checksum or a size`];
 }
 
 /** The last election since the write, if its winner was a source of the read. */
