@@ -220,7 +220,14 @@ describe('a read that misses a write', () => {
   ])('may have lacked a copy that only a message shows: %s', async (flaws, isInDoubt) => {
     const { text } = await explained(flaws, [op(2, 0, 'write', 4711), op(3, 2, 'read')]);
     expect(text).toContain('db-3 had received a write, but served a read without it');
-    expect(text.includes('db-1 may have sent db-3 only data about the write')).toBe(isInDoubt);
+    expect(text.includes('db-3 received a message from db-1 that had either the value')).toBe(isInDoubt);
+  });
+
+  it('came from a node that had lost the write before such a message', async () => {
+    const restart = [fault(2.2, 'kill', ['db-3']), fault(2.3, 'start', ['db-3'])];
+    const ops = [op(2, 0, 'write', 4711), ...restart, op(5, 2, 'read')];
+    const { text } = await explained('no-disk,no-apply,resends-late', ops);
+    expect(text).toMatch(/db-3 lost it in a kill at T.*db-3 restarted.*that had either the value/s);
   });
 
   it('was answered by a former leader', async () => {

@@ -200,6 +200,14 @@ export class Clauses {
     return [`${node} had ${did} it to ${file.path} ${isMapped ? 'by' : 'at'} ${this.#time(holding.since)}`];
   }
 
+  /** The experiment finds every message that depends on the value, and cannot tell which ones contain it. */
+  dependentMessage({ from, to, received }: Transfer): string {
+    return (
+      `at ${this.#time(received)}, ${to} received a message from ${from} that had either the value ` +
+      'or only data about it, such as a checksum or a size'
+    );
+  }
+
   #absence(node: string): string {
     const trail = this.#trail;
     const { at, suspect, exposure } = this.#finding;

@@ -4,7 +4,9 @@ import type { NodeSpan } from '../../views/node-spans.ts';
 import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
+import type { LaterRead } from './later-read.ts';
 import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
+import type { Transfer } from './transfers.ts';
 
 /** The clauses of a longer sentence become sentences of their own. */
 const SENTENCE_CHARS_MAX = 200;
@@ -133,9 +135,22 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const { node } = finding;
       const received = trail.memoryOf(node)[0]?.from ?? at;
       const downtime = trail.downtimesOf(node).find(({ from, until }) => from > received && until < at);
-      const state = [...say.state(node), ...(downtime ? [say.restart(node, downtime)] : [])];
-      const doubt = finding.kind === 'not-applied' ? possibleReasons(finding, node) : [];
-      return [[say.exposure()], [...state, ...missed], say.laterRead(), doubt];
+      const restart = downtime ? [say.restart(node, downtime)] : [];
+      const isUnexplained = finding.kind === 'not-applied';
+      const doubt = isUnexplained ? possibleReasons(node, path?.later) : [];
+      const receipt = isUnexplained ? onlySignOfCopy(finding, node) : undefined;
+      if (receipt === undefined)
+        return [[say.exposure()], [...say.state(node), ...restart, ...missed], say.laterRead(), doubt];
+      const earlier = trail.holding(node, receipt.received - 1);
+      const loss = isLoss(earlier) ? say.losses([[node, earlier]]) : [];
+      return [
+        [say.exposure()],
+        [...loss, ...restart],
+        [say.dependentMessage(receipt)],
+        missed,
+        say.laterRead(),
+        doubt.map((reasons) => `if that message had the value, ${reasons}`),
+      ];
     }
     // The node that stored both writes may be innocent, so the sentences do not dwell on its copies.
     case 'concurrent':
@@ -170,14 +185,17 @@ function unknownOrder({ node, earliestMs }: NodeSpan): string {
   );
 }
 
-function possibleReasons({ trail, path, at }: Finding, node: string): string[] {
-  const unapplied = path?.later === undefined ? 'not have applied the write yet' : 'have ignored the write';
-  const reasons = `${node} may ${unapplied}, or may have replaced or discarded it`;
-  const sender = trail.receiptsOf(node, at).at(-1)?.from;
-  if (sender === undefined || !trail.nodes.includes(sender) || trail.holding(node, at).state !== 'memory')
-    return [reasons];
-  // The experiment finds every message that depends on the value.
-  return [reasons, `${sender} may have sent ${node} only data about the write, such as a checksum or a size`];
+/** The message from another node that is the only reason to count this node as a holder. */
+function onlySignOfCopy({ trail, at }: Finding, node: string): Transfer | undefined {
+  const holding = trail.holding(node, at);
+  if (holding.state !== 'memory') return undefined;
+  const receipt = trail.receiptsOf(node, at).find(({ received }) => received === holding.since);
+  return receipt !== undefined && trail.nodes.includes(receipt.from) ? receipt : undefined;
+}
+
+function possibleReasons(node: string, later: LaterRead | undefined): string[] {
+  const unapplied = later === undefined ? 'not have applied the write yet' : 'have ignored the write';
+  return [`${node} may ${unapplied}, or may have replaced or discarded it`];
 }
 
 /** The last election since the write, if its winner was a source of the read. */
