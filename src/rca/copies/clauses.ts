@@ -77,7 +77,7 @@ function lossDetail(loss: Loss): string {
   return loss.removal === 'name' ? `, because the name of ${path} was not synced` : '';
 }
 
-/** Empty unless the fault spared the messages to the node, and hit only those that the node sent back. */
+/** A clause about a one-way fault that hit the node's messages to the senders, and spared their messages. */
 function direction({ links }: FaultRecord, node: string, senders: readonly string[]): string {
   if (links === undefined || links.some(([from, to]) => senders.includes(from!) && to === node)) return '';
   const receivers = senders.filter((sender) => links.some(([from, to]) => from === node && to === sender));

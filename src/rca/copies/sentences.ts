@@ -130,17 +130,17 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const restart = [say.restart(node, downtime), ...say.partialLoss(node, downtime)].join(' ');
       return [[say.exposure()], [...say.state(node), restart], say.sideLoss(node), missed, say.laterRead()];
     }
-    case 'applied-late':
+    case 'applied-late': {
+      const state = [...say.state(finding.node), ...restartSinceReceipt(finding, finding.node, say)];
+      return [[say.exposure()], [...state, ...missed], say.laterRead()];
+    }
     case 'not-applied': {
       const { node } = finding;
-      const received = trail.memoryOf(node)[0]?.from ?? at;
-      const downtime = trail.downtimesOf(node).find(({ from, until }) => from > received && until < at);
-      const restart = downtime ? [say.restart(node, downtime)] : [];
-      const isUnexplained = finding.kind === 'not-applied';
-      const doubt = isUnexplained ? possibleReasons(node, path?.later) : [];
-      const receipt = isUnexplained ? onlySignOfCopy(finding, node) : undefined;
+      const restart = restartSinceReceipt(finding, node, say);
+      const reasons = possibleReasons(node, path?.later);
+      const receipt = onlySignOfCopy(finding, node);
       if (receipt === undefined)
-        return [[say.exposure()], [...say.state(node), ...restart, ...missed], say.laterRead(), doubt];
+        return [[say.exposure()], [...say.state(node), ...restart, ...missed], say.laterRead(), [reasons]];
       const earlier = trail.holding(node, receipt.received - 1);
       const loss = isLoss(earlier) ? say.losses([[node, earlier]]) : [];
       return [
@@ -149,7 +149,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
         [say.dependentMessage(receipt)],
         missed,
         say.laterRead(),
-        doubt.map((reasons) => `if that message had the value, ${reasons}`),
+        [`if that message had the value, ${reasons}`],
       ];
     }
     // The node that stored both writes may be innocent, so the sentences do not dwell on its copies.
@@ -185,6 +185,12 @@ function unknownOrder({ node, earliestMs }: NodeSpan): string {
   );
 }
 
+function restartSinceReceipt({ trail, at }: Finding, node: string, say: Clauses): string[] {
+  const received = trail.memoryOf(node)[0]?.from ?? at;
+  const downtime = trail.downtimesOf(node).find(({ from, until }) => from > received && until < at);
+  return downtime ? [say.restart(node, downtime)] : [];
+}
+
 /** The message from another node that is the only reason to count this node as a holder. */
 function onlySignOfCopy({ trail, at }: Finding, node: string): Transfer | undefined {
   const holding = trail.holding(node, at);
@@ -193,9 +199,9 @@ function onlySignOfCopy({ trail, at }: Finding, node: string): Transfer | undefi
   return receipt !== undefined && trail.nodes.includes(receipt.from) ? receipt : undefined;
 }
 
-function possibleReasons(node: string, later: LaterRead | undefined): string[] {
+function possibleReasons(node: string, later: LaterRead | undefined): string {
   const unapplied = later === undefined ? 'not have applied the write yet' : 'have ignored the write';
-  return [`${node} may ${unapplied}, or may have replaced or discarded it`];
+  return `${node} may ${unapplied}, or may have replaced or discarded it`;
 }
 
 /** The last election since the write, if its winner was a source of the read. */
