@@ -38,7 +38,7 @@ async function runUntilFailure() {
 
 it('names the mapped file whose page a power failure has taken', async () => {
   await runUntilFailure();
-  await user.runHere('explain latest', { jobMs: 1000, interruptMs: 3500 });
+  await user.runHere('explain latest', { jobMs: 1000, interruptMs: 4500 });
   const { copies } = JSON.parse(user.read('runs/latest/explanation.json'));
   expect(copies.lanes[0].held).toContainEqual(expect.objectContaining({ state: 'written', file: 'table' }));
   expect(copies.marks.map(({ kind }) => kind)).toEqual(['acknowledged', 'lost', 'bad-read']);

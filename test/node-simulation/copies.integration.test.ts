@@ -259,11 +259,11 @@ describe('a read that misses a write', () => {
     expect(diagnosis.stage).toBe('durable');
   });
 
-  it('is not blamed on a node that has received only an offset that depends on the value', async () => {
+  it.each(['offsets', 'counts-bytes,no-disk'])('is not blamed on a node that got only %s', async (flaws) => {
     // No other digit is free, so the value gets a longer name.
     const others = [1, 2, 3, 4, 5, 6, 7, 8].map((value) => op(1 + value / 10, 0, 'add', value));
     const ops = [...others, op(2, 0, 'add', 9), op(2.5, 2, 'read')];
-    const { text } = await explained('skips-9,offsets', ops, { workload: 'set', replaysMax: 4 });
+    const { text } = await explained(`skips-9,${flaws}`, ops, { workload: 'set', replaysMax: 4 });
     expect(text).toContain('No node had sent the write to db-3');
   });
 

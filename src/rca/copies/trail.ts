@@ -139,9 +139,12 @@ export class Trail {
       : undefined;
   }
 
-  /** Whether the size of a node's file, or of its messages to other nodes, depends on the value. */
+  /**
+   * Whether the size of a node's file, or of a message to a node, depends on the value. A client's request
+   * counts too, because a node may add its length to an offset, and yet store the value in a fixed size.
+   */
   get isResized(): boolean {
-    const sends = this.carriers.filter(({ from, to }) => this.#files.has(from) && this.#files.has(to));
+    const sends = this.carriers.filter(({ to }) => this.#files.has(to));
     const writes = this.nodes.flatMap((node) => this.filesOf(node).map(({ written }) => written));
     return [...sends.map(({ sent }) => sent), ...writes].some((at) => this.differences.isResizedAt(at));
   }
