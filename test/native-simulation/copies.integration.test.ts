@@ -1,6 +1,7 @@
 /** `explain` follows a value into the mapped file of a native program. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { nightly } from '../tiers.ts';
 
 const user = new InProcessUser({
   'target.yaml': `count: 1
@@ -55,4 +56,15 @@ it('follows the value in the simulator although the run was a real one', async (
   const { stdout } = await user.runHere('explain latest --budget 30', { jobMs: 1000 });
   expect(stdout).toContain('The text below describes a simulated run with the same anomaly');
   expect(JSON.parse(user.read('runs/latest/explanation.json')).simulatedCopies.lanes).toHaveLength(1);
+});
+
+nightly(() => {
+  it('advises a budget that reaches the experiments although shrinking has to continue', async () => {
+    await runUntilFailure();
+    const explain = async (budget) =>
+      (await user.runHere(`explain latest -j 1 --budget ${budget}`, { jobMs: 1000 })).stderr;
+    const [, budget] = /first continues shrinking, so it may need --budget (\w+)/.exec(await explain('12s'));
+    expect(await explain(budget)).not.toContain('skipping the optional experiments');
+    expect(JSON.parse(user.read('runs/latest/explanation.json')).findings).not.toEqual([]);
+  });
 });
