@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { History } from '../core/history/history.ts';
 import { warningsOfRun } from './run-warnings.ts';
 
@@ -59,3 +59,40 @@ it.each([
     expect(messagesOf(true, { scenario, history, faults, results: [] })).toEqual(warnings);
   },
 );
+
+describe('two nodes that claim to lead', () => {
+  const add = (node, ms, type = 'ok') =>
+    ['invoke', type].map((each, i) => ({ process: 0, type: each, f: 'add', node, timeNs: (ms + i) * 1e6 }));
+  const adds = [add('n1', 100), add('n1', 2100), add('n2', 2200), add('n1', 2300), add('n2', 2400, 'fail')];
+  const history = History.of(adds.flat());
+  const faults = [
+    { nemesis: 'pause', nodes: ['n1'], effectCount: 1, evidence: {}, atMs: 1000, untilMs: 2000 },
+  ];
+  const messagesWith = (former, later) => {
+    const leaderships = [
+      { node: 'n1', fromMs: 0, untilMs: null, ...former },
+      { node: 'n2', fromMs: 2000, untilMs: null, ...later },
+    ];
+    const run = { scenario: { recoveryS: 20 }, history, faults, results: [], evidence: { leaderships } };
+    return messagesOf(false, run);
+  };
+
+  it('are named with the updates that each has acknowledged meanwhile', () => {
+    expect(messagesWith({ untilMs: 3000 })).toEqual([
+      'from 2.000 s to 2.301 s, n1 and n2 both claimed to lead, and both acknowledged updates (2 on n1, 1 on n2)',
+    ]);
+  });
+
+  it('need a longer recovery period if neither has stepped down', () => {
+    expect(messagesWith()).toEqual([expect.stringMatching(/when the run ended.*--recovery 60$/)]);
+  });
+
+  it.each([
+    ['one may have followed since its last poll', { untilMs: 3000, lastSeenMs: 2050 }, {}],
+    ['both led before the first fault', {}, { fromMs: 500 }],
+    ['they lead different groups', { group: 'a' }, { group: 'b' }],
+    ['only one has acknowledged updates', {}, { fromMs: 2250 }],
+  ])('are no rivals if %s', (_, former, later) => {
+    expect(messagesWith(former, later)).toEqual([]);
+  });
+});

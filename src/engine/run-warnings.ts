@@ -1,5 +1,6 @@
 /** The warnings of one run: from its evidence, from its checkers, and about its faults. */
 
+import { rivalriesOf } from '../core/failover/rivalry.ts';
 import { isFaultOfKind } from '../core/faults/fault-kind.ts';
 import { type FaultRecord, startupMs } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
@@ -18,6 +19,7 @@ import { undecodedLinkWarnings } from './undecoded-links.ts';
 const WITHHELD_RATIO_MAX = 1 / 3;
 /** An ordinary restart can take a third of a short run. */
 const HEAL_WAIT_MS_MAX = 10_000;
+const LONGER_RECOVERY = { factor: 3, secondsMin: 30 };
 
 type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;
 
@@ -41,9 +43,23 @@ function commonWarnings(valid: Verdict, run: WarnedRun, judgesSchedule: boolean)
     ...undecodedLinkWarnings(valid, run),
     ...[...new Set([...notes, ...recordNotes])].map((subject) => warning('resource-note', { subject })),
     ...checkerWarnings(valid, run.results),
+    ...(valid === false ? rivalLeaderWarnings(run) : []),
     ...withheldFaultWarnings(valid, run),
     ...(judgesSchedule && run.history.length > 0 ? scheduleWarnings(valid, run) : []),
   ];
+}
+
+/** A cluster that has several leaders before its first fault has shards, and those leaders are no rivals. */
+function rivalLeaderWarnings({ scenario, history, faults: [fault], evidence }: WarnedRun): Warning[] {
+  const { leaderships = [] } = evidence ?? {};
+  if (fault === undefined || isShrunk(scenario)) return [];
+  const first = leaderships.filter(
+    ({ fromMs, untilMs }) => fromMs <= fault.atMs && fault.atMs <= (untilMs ?? Infinity),
+  );
+  const rivalries = first.length > 1 ? [] : rivalriesOf(leaderships, history);
+  const rivalry = rivalries.find(({ isOpen }) => isOpen) ?? rivalries[0];
+  const longerRecoveryS = Math.max(LONGER_RECOVERY.secondsMin, LONGER_RECOVERY.factor * scenario.recoveryS);
+  return rivalry === undefined ? [] : [warning('rival-leaders', { ...rivalry, longerRecoveryS })];
 }
 
 /** The brief pace withholds faults by design. A shorter time is only a line of the run's summary. */

@@ -191,6 +191,29 @@ describe('a write that is gone', () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(3, 0, 'write', 4711), op(4, 1, 'read')];
     const { text } = await explained('failover', ops);
     expect(text).toContain('db-2 became the leader by T, but db-1 had not stepped down');
+    expect(text).not.toContain('both acknowledged');
+  });
+
+  it('was one of several that a former leader accepted beside its successor', async () => {
+    const adds = [op(3, 0, 'add', 4711), op(3.1, 0, 'add', 4722), op(3.2, 1, 'add', 4733)];
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), ...adds, op(4, 1, 'read')];
+    const { text } = await explained('failover', ops, { workload: 'set' });
+    expect(text).toContain('both claimed to lead, and both acknowledged updates (2 on db-1, 1 on db-2)');
+  });
+
+  it.each([
+    ['no-disk', 'again by T.\ndb-2 and db-3 still had a copy'],
+    ['no-disk,failover', 'again by T, although db-2 had claimed that role since T'],
+  ])('was forgotten by a leader that restarted in its former role: %s', async (flaws, claim) => {
+    const restart = [fault(2.2, 'kill', ['db-1']), fault(3, 'start', ['db-1'])];
+    const { text, diagnosis } = await explained(flaws, [
+      op(2, 0, 'write', 4711),
+      ...restart,
+      op(4, 0, 'read'),
+    ]);
+    expect(text).toMatch(/^The leader db-1 lost a write in a crash, and led again without it/);
+    expect(text).toContain(`db-1 restarted at T, and claimed to lead ${claim}`);
+    expect(diagnosis).toEqual({ stage: 'durable', defect: 'missing' });
   });
 });
 

@@ -1,5 +1,6 @@
 /** The warnings about one run: what it has touched, and what its faults have left untested. */
 
+import { type Rivalry, rivalryText } from '../failover/rivalry.ts';
 import { type UntestedFailover, untestedFailoverText } from '../failover/summary.ts';
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
 import type { SlowRecovery, UntestedBound } from '../liveness/declared-bounds.ts';
@@ -60,6 +61,14 @@ export const RUN_WARNINGS = {
   'untested-bound': {
     accompaniesFailure: true,
     text: (bound: About & UntestedBound) => untestedBoundText(bound),
+  },
+  'rival-leaders': {
+    accompaniesFailure: true,
+    text: (data: Rivalry & { longerRecoveryS: number }) =>
+      data.isOpen
+        ? `${rivalryText(data)}; both still claimed to lead when the run ended, so the last reads do not show ` +
+          `whose updates are lost in the end; to find that out, repeat the run with --recovery ${data.longerRecoveryS}`
+        : rivalryText(data),
   },
   'untested-failover': {
     text: (untested: UntestedFailover) => untestedFailoverText(untested),

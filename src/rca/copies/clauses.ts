@@ -322,6 +322,16 @@ export class Clauses {
     return `${node} became the leader ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
   }
 
+  /** A restarted node may have been elected again, or may only have started in its former role. */
+  comeback({ node, fromMs, isObserved }: NodeSpan, { until }: Downtime): string {
+    const rival = this.#finding.leaders.terms.findLast(
+      (term) => term.node !== node && term.fromMs < fromMs && fromMs < (term.lastSeenMs ?? term.untilMs),
+    );
+    const claim = `claimed to lead again ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
+    const despite = rival && `, although ${rival.node} had claimed that role since ${moment(rival.fromMs)}`;
+    return `${node} restarted at ${this.#time(until)}, and ${claim}${despite ?? ''}`;
+  }
+
   /** Whose state the observer got. Empty if that is not known. */
   read(election?: NodeSpan): string[] {
     const { path, suspect } = this.#finding;

@@ -24,6 +24,7 @@ type Defect = NonNullable<Cause['diagnosis']>;
 const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   lost: { stage: 'durable', defect: 'missing' },
   forgotten: { stage: 'durable', defect: 'missing' },
+  'restarted-leader': { stage: 'durable', defect: 'missing' },
   failover: { stage: 'replicated', defect: 'missing' },
   'former-leader-write': { stage: 'replicated', defect: 'out-of-order' },
   'former-leader-read': { stage: 'observed', defect: 'missing' },
@@ -51,6 +52,7 @@ const STAGES_OF_COPIES: readonly Diagnosis['stage'][] = [
 /** A change of leader breaks many calls, and the decoded ones cannot show which of them concern the write. */
 const KINDS_OF_FAILOVER: readonly Finding['kind'][] = [
   'failover',
+  'restarted-leader',
   'former-leader-write',
   'former-leader-read',
   'shared-term',

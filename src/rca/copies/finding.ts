@@ -11,7 +11,7 @@ import type { ReadPath } from './read-path.ts';
 import { sideLossOf } from './side-loss.ts';
 import type { StoredCopy } from './stored-copies.ts';
 import { overlappingWrite } from './suspects.ts';
-import { type Downtime, isByCrash, isHeld, isLoss } from './trail.ts';
+import { type Downtime, isByCrash, isHeld, isLoss, type Trail } from './trail.ts';
 import { NEVER, type Transfer } from './transfers.ts';
 
 export type Mechanism =
@@ -19,6 +19,8 @@ export type Mechanism =
   | { readonly kind: 'lost' }
   /** A node that lacked the write became the leader. */
   | { readonly kind: 'failover'; readonly election: NodeSpan }
+  /** The leader that had acknowledged the write lost it in this downtime, and then began another term. */
+  | { readonly kind: 'restarted-leader'; readonly election: NodeSpan; readonly downtime: Downtime }
   /** A node still acted as the leader after this election, and accepted the write or answered the read. */
   | {
       readonly kind: 'former-leader-write' | 'former-leader-read';
@@ -123,9 +125,18 @@ function lackingLeader({ trail, leaders, path, exposure, at }: Facts): Mechanism
       (term) => term.fromMs > (former?.fromMs ?? differences.msAt(sent)) && lacked(term) && isReplica(term),
     );
   if (election === undefined) return undefined;
+  const downtime = election.node === former?.node ? forgettingDowntime(trail, former.node, at) : undefined;
+  if (downtime !== undefined) return { kind: 'restarted-leader', election, downtime };
   return former === undefined || election.fromMs > differences.msAt(sent)
     ? { kind: 'failover', election }
     : twoLeaders('former-leader-write', former, election);
+}
+
+/** The downtime in which a crash took the node's last copy. */
+function forgettingDowntime(trail: Trail, node: string, at: number): Downtime | undefined {
+  const holding = trail.holding(node, at);
+  if (!isLoss(holding) || !isByCrash(holding)) return undefined;
+  return trail.downtimesOf(node).find(({ until }) => until >= holding.at && until < at);
 }
 
 function twoLeaders(

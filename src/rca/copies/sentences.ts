@@ -1,4 +1,5 @@
 /** The sentences for a finding: the acknowledgement, what became of the copies, and the read. */
+import { rivalriesOf, rivalryText } from '../../core/failover/rivalry.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
 import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
@@ -22,7 +23,8 @@ export function findingSentences(
   faults: readonly FaultRecord[],
   siteOf: SiteOf,
 ): string[] {
-  return [[headlineOf(finding)], ...clausesOf(finding, new Clauses(finding, faults, siteOf))]
+  const story = clausesOf(finding, new Clauses(finding, faults, siteOf));
+  return [[headlineOf(finding)], ...story, rivalryClause(finding)]
     .filter((clauses) => clauses.length > 0)
     .flatMap((clauses) => (clauses.join('; ').length > SENTENCE_CHARS_MAX ? clauses : clauses.join('; ')))
     .map((text) => sentence(text, finding.trail.nodes));
@@ -38,6 +40,8 @@ function headlineOf(finding: KnownFinding): string {
       const when = mayHaveLed(finding, finding.election) ? 'around the time of' : 'before';
       return `The new leader ${finding.election.node} lacked a write that had been acknowledged ${when} its election`;
     }
+    case 'restarted-leader':
+      return `The leader ${finding.election.node} lost a write in a crash, and led again without it after its restart`;
     case 'former-leader-write':
       return `The former leader ${finding.node} accepted a write that its successor lacked`;
     case 'former-leader-read':
@@ -90,6 +94,13 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const before = [...say.state(leader.node), ...say.losses(early)];
       const doubt = mayHaveLed(finding, leader) ? [unknownOrder(leader)] : [];
       return [spread, before, [say.election(leader), ...say.losses(late), ...read], doubt];
+    }
+    case 'restarted-leader': {
+      const { election: term, downtime } = finding;
+      const isOwn = ([node]: [string, Loss]): boolean => node === term.node;
+      const read = path?.sources?.includes(term.node) ? say.read(term) : [];
+      const others = [...say.losses(lost.filter((each) => !isOwn(each))), ...stillHeld(finding)];
+      return [spread, say.losses(lost.filter(isOwn)), [say.comeback(term, downtime)], others, read];
     }
     case 'former-leader-write': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} had not stepped down`;
@@ -171,6 +182,16 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       return [[say.exposure()], [first!, ...restarted, say.sending(origin, 'it', trail), second!]];
     }
   }
+}
+
+/** A conclusion follows one write, but a change of leader that has lost it may have lost many more. */
+function rivalryClause(finding: KnownFinding): string[] {
+  if (!('election' in finding)) return [];
+  const { leaders, trail, election } = finding;
+  const rivalry = rivalriesOf(leaders.terms, trail.differences.history).find(
+    ({ fromMs }) => fromMs === election.fromMs,
+  );
+  return rivalry === undefined ? [] : [rivalryText(rivalry)];
 }
 
 /** Whether a term that a poll noticed after the acknowledgement may have begun before it. */

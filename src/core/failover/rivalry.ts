@@ -1,0 +1,64 @@
+/**
+ * Finds the periods in which two nodes claimed to lead, and both acknowledged updates. A claim alone shows
+ * little, because an isolated leader of a correct system keeps its role for a while, but commits nothing.
+ */
+import type { History } from '../history/history.ts';
+import { recipientOf } from '../history/recipient.ts';
+import type { NodeId } from '../node.ts';
+import { NS_PER_MS } from '../time.ts';
+import { isAcknowledgedUpdate } from './failovers.ts';
+import type { LeaderPeriod } from './leadership.ts';
+
+type Claim = Omit<LeaderPeriod, 'group'> & { readonly group?: string | undefined };
+
+export interface Rivalry {
+  /** The node with the earlier claim comes first. */
+  readonly nodes: readonly [NodeId, NodeId];
+  /** How many updates each node has received and acknowledged while both claims lasted. */
+  readonly updateCounts: readonly [number, number];
+  /** The start of the later claim, and the last of those acknowledgements. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+  /** Neither claim has ended. */
+  readonly isOpen: boolean;
+}
+
+/** `leaderships` are in the order of their starts. The rivalry with the most updates comes first. */
+export function rivalriesOf(leaderships: readonly Claim[], history: History): Rivalry[] {
+  const total = ({ updateCounts }: Rivalry): number => updateCounts[0] + updateCounts[1];
+  return leaderships
+    .flatMap((later, i) => leaderships.slice(0, i).flatMap((each) => rivalryOf(each, later, history) ?? []))
+    .sort((a, b) => total(b) - total(a));
+}
+
+function rivalryOf(earlier: Claim, later: Claim, history: History): Rivalry | undefined {
+  const { fromMs } = later;
+  const endMs = Math.min(claimedUntilMs(earlier), claimedUntilMs(later));
+  if (earlier.node === later.node || earlier.group !== later.group || endMs <= fromMs) return undefined;
+  const nodes = [earlier.node, later.node] as const;
+  const updateCounts: [number, number] = [0, 0];
+  const msAt = (index: number): number => history.timeNsAt(index) / NS_PER_MS;
+  let untilMs = fromMs;
+  for (let i = 0; i < history.length && msAt(i) <= endMs; i++) {
+    if (!isAcknowledgedUpdate(history, i) || msAt(history.pairOf(i)) < fromMs) continue;
+    const side = nodes.indexOf(recipientOf(history, history.pairOf(i))!);
+    if (side < 0) continue;
+    updateCounts[side]!++;
+    untilMs = msAt(i);
+  }
+  if (updateCounts.includes(0)) return undefined;
+  return { nodes, updateCounts, fromMs, untilMs, isOpen: endMs === Infinity };
+}
+
+/** After the last poll that saw its claim, a node may have followed, and passed its updates on. */
+function claimedUntilMs({ lastSeenMs, untilMs }: Claim): number {
+  return Math.min(lastSeenMs ?? Infinity, untilMs ?? Infinity);
+}
+
+export function rivalryText({ nodes, updateCounts, fromMs, untilMs }: Rivalry): string {
+  const [from, until] = [fromMs, untilMs].map((ms) => `${(ms / 1000).toFixed(3)} s`);
+  return (
+    `from ${from} to ${until}, ${nodes.join(' and ')} both claimed to lead, and both acknowledged ` +
+    `updates (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`
+  );
+}
