@@ -29,3 +29,11 @@ it('never takes a node without a role for a follower', () => {
   expect(select('unknown', 'leader', 'follower')).toEqual(['n3']);
   expect(select('leader', 'unknown')).toEqual(['n2']);
 });
+
+it.each(['follower', 'followers'])('%s spares a leader whose followers are all down', (selector) => {
+  const nodes = [
+    { id: 'n1', state: 'up', role: 'leader' },
+    { id: 'n2', state: 'down', role: 'unknown' },
+  ];
+  expect(victims(selector, { nodes }, new KeyedRandom(1, 'victims').at(0))).toEqual(['n2']);
+});

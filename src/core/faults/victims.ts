@@ -102,16 +102,17 @@ export function victims(selector: string, cluster: ClusterView, random: Random):
   const eligible = eligibleNodes(cluster);
   const running = eligible.filter((node) => node.state === 'up');
   const candidates = random.shuffle(running.length > 0 ? running : eligible);
-  const selected = select(selector, candidates, eligible.length, random);
+  const selected = select(selector, candidates, eligible, random);
   return (selected.length > 0 ? selected : candidates.slice(0, 1)).map((node) => node.id);
 }
 
 function select(
   selector: string,
   up: readonly NodeView[],
-  size: number,
+  eligible: readonly NodeView[],
   random: Random,
 ): readonly NodeView[] {
+  const size = eligible.length;
   const majority = majorityOf(size);
   switch (selector) {
     case 'minority':
@@ -127,7 +128,8 @@ function select(
     case 'follower':
     case 'followers': {
       const known = up.filter(follows);
-      if (known.length === 0) return up.filter((node) => !leads(node)).slice(0, 1);
+      // A fault on a node that is already down has no effect, but it spares the leader.
+      if (known.length === 0) return [...up, ...eligible].filter((node) => !leads(node)).slice(0, 1);
       return selector === 'follower' ? known.slice(0, 1) : known;
     }
     default:
