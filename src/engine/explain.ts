@@ -168,17 +168,16 @@ class Investigation {
     if (this.#context.signal.aborted) return { ...first, shrinking, cutoff: 'interrupted' };
     if (neededMs > budget.leftMs) {
       const repeatedMs = this.#request.budgetMs - budget.leftMs - (session.cachedMs ?? 0);
-      // Only a minimal run is reused as it is. Further shrinking may take its whole share of the next budget.
-      const leftShare = shrinking.isMinimal ? 1 : 1 - SHARES.shrinking;
-      const budgetS = Math.ceil((repeatedMs + neededMs / (1 - SHARES.baseline)) / leftShare / 1000);
+      const budgetS = Math.ceil((repeatedMs + neededMs / (1 - SHARES.baseline)) / 1000);
+      // Only a minimal run is reused as it is. Nothing shows how long further shrinking would take.
       const advice = shrinking.isMinimal
-        ? `reuses the shrunk run, and needs at least --budget ${budgetS}s for them`
-        : `first continues shrinking, so it may need --budget ${budgetS}s to reach them`;
+        ? `a second "explain" reuses the shrunk run, and needs at least --budget ${budgetS}s for them`
+        : 'they get faster once shrinking has finished';
       this.#context.observer.note(
         'skipping the optional experiments that show what the failure depends on, because their ' +
-          `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; a second "explain" ${advice}`,
+          `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; ${advice}`,
       );
-      return { ...first, shrinking, wantedBudgetMs: budgetS * 1000 };
+      return { ...first, shrinking };
     }
     // Without suspects no step follows, so the experiments may exceed their share to reach a finding.
     const share = new TimeBudget(Math.max(SHARES.counterfactuals * budget.leftMs, neededMs), this.#context);

@@ -11,8 +11,6 @@ export interface Explained {
   readonly shrinking?: Shrinking;
   /** What ended a step early; null if nothing did. */
   readonly cutoff: Cutoff | null;
-  /** The budget that the experiments need, if they were skipped. */
-  readonly wantedBudgetMs?: number;
   /** The time did not suffice for a new conclusion, so this is the one that an earlier command stored. */
   readonly isEarlier?: boolean;
 }

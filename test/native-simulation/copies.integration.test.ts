@@ -1,4 +1,6 @@
 /** `explain` follows a value into the mapped file of a native program. */
+import { readFileSync, realpathSync } from 'node:fs';
+import path from 'node:path';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { nightly } from '../tiers.ts';
@@ -59,12 +61,15 @@ it('follows the value in the simulator although the run was a real one', async (
 });
 
 nightly(() => {
-  it('advises a budget that reaches the experiments although shrinking has to continue', async () => {
+  it('advises a budget for the experiments only once the run is minimal, and that budget suffices', async () => {
     await runUntilFailure();
+    const run = realpathSync(path.join(user.dir, 'runs/latest'));
     const explain = async (budget) =>
-      (await user.runHere(`explain latest -j 1 --budget ${budget}`, { jobMs: 1000 })).stderr;
-    const [, budget] = /first continues shrinking, so it may need --budget (\w+)/.exec(await explain('12s'));
+      (await user.runHere(`explain ${run} -j 1 --budget ${budget}`, { jobMs: 1000 })).stderr;
+    expect(await explain('12s')).toContain('they get faster once shrinking has finished');
+    await user.run(`shrink ${run} -j 1`);
+    const [, budget] = /needs at least --budget (\w+)/.exec(await explain('20s'));
     expect(await explain(budget)).not.toContain('skipping the optional experiments');
-    expect(JSON.parse(user.read('runs/latest/explanation.json')).findings).not.toEqual([]);
+    expect(JSON.parse(readFileSync(path.join(run, 'explanation.json'))).findings).not.toEqual([]);
   });
 });

@@ -139,13 +139,13 @@ function originalExtentLines({ stored, anomaly }: ShrinkRequest): string[] {
 }
 
 function closingLines(
-  { shrinking, report, cutoff, wantedBudgetMs }: Explained,
+  { shrinking, report, cutoff }: Explained,
   request: ShrinkRequest,
   others: readonly string[] = [],
 ): string[] {
   const next = shrinking?.isMinimal
     ? commandLine('keep', shrinking.file)
-    : resumeLine('explain', request, cutoff, wantedBudgetMs);
+    : resumeLine('explain', request, cutoff);
   return [...cutoffLines(cutoff), ...others, next, ...pipeLines(request.stored.scenario), reportLine(report)];
 }
 

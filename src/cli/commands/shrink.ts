@@ -216,10 +216,9 @@ export function resumeLine(
   command: string,
   { stored, anomaly, budgetMs, spentMs = 0 }: ShrinkRequest,
   cutoff: Cutoff | null,
-  wantedMs = 0,
 ): string {
   const { factor, runs } = NEXT_BUDGET[isSimulated(stored.scenario) ? 'simulated' : 'real'];
-  const nextMs = Math.max(factor * budgetMs, spentMs + runs * stored.result!.wallMs, wantedMs);
+  const nextMs = Math.max(factor * budgetMs, spentMs + runs * stored.result!.wallMs);
   return commandLine(command, stored.dir, [
     ...(anomaly === undefined ? [] : ['--anomaly', anomaly]),
     ...(cutoff === 'budget' ? ['--budget', `${Math.ceil(nextMs / 1000)}s`] : []),
