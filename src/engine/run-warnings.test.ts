@@ -79,7 +79,8 @@ describe('two nodes that claim to lead', () => {
 
   it('are named with the updates that each has acknowledged meanwhile', () => {
     expect(messagesWith({ untilMs: 3000 })).toEqual([
-      'from 2.000 s to 2.301 s, n1 and n2 both claimed to lead, and both acknowledged updates (2 on n1, 1 on n2)',
+      'n1 and n2 both claimed to lead, at least from 2.000 s to 2.301 s, and both acknowledged updates ' +
+        'in that time (2 on n1, 1 on n2)',
     ]);
   });
 

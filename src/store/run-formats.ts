@@ -309,6 +309,7 @@ const leaderships = v.optional(
       earliestMs: v.optional(number),
       lastSeenMs: v.optional(number),
       isDemoted: v.optional(v.literal(true)),
+      isResumed: v.optional(v.literal(true)),
     }),
   ),
 );

@@ -14,7 +14,8 @@ import type { NodeOutage } from '../core/outage.ts';
 
 export type NodeSpanKind = 'leader' | 'candidate' | 'down' | 'paused' | 'clock';
 
-export interface NodeSpan extends Pick<LeaderPeriod, 'earliestMs' | 'lastSeenMs' | 'isDemoted'> {
+export interface NodeSpan
+  extends Pick<LeaderPeriod, 'earliestMs' | 'lastSeenMs' | 'isDemoted' | 'isResumed'> {
   readonly node: string;
   readonly fromMs: number;
   readonly untilMs: number;

@@ -198,7 +198,7 @@ describe('a write that is gone', () => {
     const adds = [op(3, 0, 'add', 4711), op(3.1, 0, 'add', 4722), op(3.2, 1, 'add', 4733)];
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), ...adds, op(4, 1, 'read')];
     const { text } = await explained('failover', ops, { workload: 'set' });
-    expect(text).toContain('both claimed to lead, and both acknowledged updates (2 on db-1, 1 on db-2)');
+    expect(text).toContain('and both acknowledged updates in that time (2 on db-1, 1 on db-2)');
   });
 
   it.each([
@@ -212,8 +212,42 @@ describe('a write that is gone', () => {
       op(4, 0, 'read'),
     ]);
     expect(text).toMatch(/^The leader db-1 lost a write in a crash, and led again without it/);
-    expect(text).toContain(`db-1 restarted at T, and claimed to lead ${claim}`);
+    expect(text).toContain(`db-1 restarted at T, after a kill at T, and claimed to lead ${claim}`);
     expect(diagnosis).toEqual({ stage: 'durable', defect: 'missing' });
+  });
+
+  it.each([
+    ['after the restart, and read on the successor', op(3.5, 0, 'write', 4711), 1, 'db-2'],
+    ['by the successor, and read on the former leader', op(3.5, 1, 'write', 4711), 0, 'db-1'],
+    ['by the successor before the restart', op(2.9, 1, 'write', 4711), 0, 'db-1'],
+  ])(
+    'does not make a successor the former leader: a write accepted %s',
+    async (_, write, reader, lacking) => {
+      const restart = [fault(2, 'kill', ['db-1']), fault(3, 'start', ['db-1'])];
+      const ops = [...restart, write, op(4, reader, 'read')].sort((a, b) => a.timeNs - b.timeNs);
+      const { text, replay } = await explained('failover,unreplicated', ops);
+      expect(text.split('\n')[0]).toBe(
+        `The former leader db-1 led again beside its successor db-2, and a write was missing on ${lacking}.`,
+      );
+      expect(text).toContain(
+        'db-1 restarted at T, after a kill at T, and claimed to lead again by T, although',
+      );
+      // A node that has followed in the meantime has been elected again.
+      const { finding } = replay;
+      const elected = finding.leaders.terms.map(({ isResumed: _, ...term }) => term);
+      expect(findingOf(finding, finding.path, elected).kind).not.toBe('comeback');
+    },
+  );
+
+  it('is said to be in a file if no process of its node has it', async () => {
+    const [write, ...rest] = powerFailure(['db-3']);
+    const { text } = await explained('no-sync', [
+      write,
+      fault(2.1, 'kill', ['db-2']),
+      ...rest.slice(0, -1),
+      op(4, 2, 'read'),
+    ]);
+    expect(text).toMatch(/db-1 still had a copy.{1,2}db-2 still had the value in the file log/s);
   });
 });
 

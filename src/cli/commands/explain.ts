@@ -5,6 +5,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { originalRunText } from '../../core/scenario.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { warningsIn } from '../../core/warnings/warning.ts';
 import { withdrawalOf } from '../../engine/explain/original-cause.ts';
 import { causeOfStored, precedesFaults } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
@@ -70,6 +71,7 @@ const NO_SEARCH: SimulatorSearch = {
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
   const request = withStartupSpent(shrinkRequestOf(options, 'explain', session.terminal), session);
+  session.terminal.print(paragraph(unsettledLines(request)));
   if (!(await isDeterministic(request.stored, contextOf(session))))
     return explainReal(request, runsDirOf(options), session);
   const explained = await explainSimulated(request, session);
@@ -79,6 +81,13 @@ export const explain: Command = async (options, session) => {
   session.terminal.print(closingLines(explained, request, forReal));
   return { exitCode: EXIT.invalid, json: jsonOf(explained, request) };
 };
+
+/** If the run ended with two leaders, the write that the conclusion follows may have survived in the end. */
+function unsettledLines({ stored }: ShrinkRequest): string[] {
+  return warningsIn(stored.result ?? {})
+    .filter(({ code, data }) => code === 'rival-leaders' && data.isOpen)
+    .map(({ message }) => `The run has a warning: ${message}.`);
+}
 
 /** Prints the result of each step when it ends. `beforeShrunk` introduces the text about the shrunk run. */
 async function explainSimulated(

@@ -96,3 +96,14 @@ it('merges the notes of many runs', () => {
   expect(failoverText(merged.failoverSummary)).toBe('3 failovers, 21.4 to 24.0 s');
   expect(mergedFailoverNotes([untested(1), {}, untested(2)])).toEqual(untested(2));
 });
+
+it.each([
+  [['unknown'], true],
+  [['unknown', 'follower', 'unknown'], undefined],
+  [['follower'], undefined],
+])('calls a leadership resumed only if no other role was seen before it: %j', (between, isResumed) => {
+  const log = new LeadershipLog();
+  for (const [i, role] of ['leader', ...between, 'leader'].entries())
+    log.add({ node: 'n1', timeNs: i * 1e9, leads: role === 'leader', isDemoted: role !== 'unknown' });
+  expect(log.before(Infinity).map((period) => period.isResumed)).toEqual([undefined, isResumed]);
+});

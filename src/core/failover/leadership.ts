@@ -16,6 +16,8 @@ export interface LeaderPeriod {
   readonly lastSeenMs?: number;
   /** The period ended because the server reported another role, and not because it stopped responding. */
   readonly isDemoted?: true;
+  /** The server had stopped responding in its previous period, and has reported no other role since. */
+  readonly isResumed?: true;
   /** Set if the nodes run several groups, each with its own leader. */
   readonly group?: string;
 }
@@ -24,6 +26,7 @@ export interface RoleChange {
   readonly node: NodeId;
   readonly timeNs: number;
   readonly leads: boolean;
+  /** False if the role is not known, because the server has stopped responding. */
   readonly isDemoted?: boolean;
   /** How long ago the last poll began that saw a previous role. */
   readonly unseenMs?: number | undefined;
@@ -36,10 +39,13 @@ export class LeadershipLog {
   readonly #periods: LeaderPeriod[] = [];
   /** The index of the open period, by group and node. */
   readonly #open = new Map<string, number>();
+  /** The same keys, for the servers whose last known role is that of a leader. */
+  readonly #undemoted = new Set<string>();
 
   add({ node, timeNs, leads, isDemoted, unseenMs, group = '' }: RoleChange): void {
     const key = JSON.stringify([group, node]);
     const [index, atMs] = [this.#open.get(key), timeNs / NS_PER_MS];
+    if (isDemoted && !leads) this.#undemoted.delete(key);
     if (leads && index === undefined) {
       this.#open.set(key, this.#periods.length);
       this.#periods.push({
@@ -47,6 +53,7 @@ export class LeadershipLog {
         fromMs: atMs,
         ...(unseenMs !== undefined && { earliestMs: atMs - unseenMs }),
         untilMs: null,
+        ...(this.#undemoted.has(key) && { isResumed: true }),
         ...(group !== '' && { group }),
       });
     } else if (!leads && index !== undefined) {
@@ -57,6 +64,7 @@ export class LeadershipLog {
         ...(isDemoted && { isDemoted }),
       };
       this.#open.delete(key);
+      if (isDemoted === false) this.#undemoted.add(key);
     }
   }
 

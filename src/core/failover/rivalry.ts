@@ -58,7 +58,7 @@ function claimedUntilMs({ lastSeenMs, untilMs }: Claim): number {
 export function rivalryText({ nodes, updateCounts, fromMs, untilMs }: Rivalry): string {
   const [from, until] = [fromMs, untilMs].map((ms) => `${(ms / 1000).toFixed(3)} s`);
   return (
-    `from ${from} to ${until}, ${nodes.join(' and ')} both claimed to lead, and both acknowledged ` +
-    `updates (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`
+    `${nodes.join(' and ')} both claimed to lead, at least from ${from} to ${until}, and both acknowledged ` +
+    `updates in that time (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`
   );
 }

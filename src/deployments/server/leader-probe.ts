@@ -6,9 +6,8 @@ import { listed } from '../../core/wording.ts';
 import type { ClusterDeclaration, ClusterStep, LeaderLog } from '../../target/cluster-declaration.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { type DeclaredCluster, LEADER_ROLE } from './declared-cluster.ts';
-import { REQUEST_POLLING, type RoleWatcher, UNKNOWN_ROLE } from './role-watcher.ts';
+import { FOLLOWER_ROLE, NO_CLAIM, REQUEST_POLLING, type RoleWatcher, UNKNOWN_ROLE } from './role-watcher.ts';
 
-const FOLLOWER_ROLE = 'follower';
 /** A command starts a process each time, which costs far more than a request. */
 const COMMAND_POLLING = { intervalMs: 500, timeoutMs: 5000 } as const;
 
@@ -52,8 +51,8 @@ export class LeaderProbe {
     const patterns = this.#patterns.get(node);
     if (patterns === undefined) return;
     if (patterns.log.test(text)) this.#roles.set(node, LEADER_ROLE);
-    else if (patterns.until.test(text) || this.#roles.roleOf(node) === UNKNOWN_ROLE)
-      this.#roles.set(node, FOLLOWER_ROLE);
+    else if (patterns.until.test(text)) this.#roles.set(node, FOLLOWER_ROLE);
+    else if (this.#roles.roleOf(node) === UNKNOWN_ROLE) this.#roles.set(node, NO_CLAIM);
   }
 
   /** The statuses or exit codes of the members' latest responses. */
@@ -84,7 +83,9 @@ export class LeaderProbe {
     try {
       const response = await this.#cluster.perform(step, node, variables, stop);
       this.#responses.set(node, response);
-      return groupsIfMet(step, response, variables) === undefined ? FOLLOWER_ROLE : LEADER_ROLE;
+      if (groupsIfMet(step, response, variables) !== undefined) return LEADER_ROLE;
+      // A command also fails if it cannot reach its server.
+      return 'run' in step && response.status !== 0 ? NO_CLAIM : FOLLOWER_ROLE;
     } catch (error) {
       this.#responses.set(node, stop.aborted ? 'no response' : messageOf(error));
       throw error;

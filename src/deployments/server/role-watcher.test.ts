@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LeadershipLog } from '../../core/failover/leadership.ts';
-import { RoleWatcher } from './role-watcher.ts';
+import { NO_CLAIM, RoleWatcher } from './role-watcher.ts';
 import { REAL_CLOCK, sleep } from './timeout.ts';
 
 /** Polls start at 0, 500 and 1000 ms, and take 100 ms each. `respond` gives the result of each. */
@@ -35,4 +35,15 @@ it.each([
     return role;
   });
   expect(log.before(2000)).toEqual([{ node: 'n1', earliestMs, fromMs: 1100, untilMs: null }]);
+});
+
+it('counts a node without a claim as a follower, but reports only a role that the node has shown', () => {
+  const [watcher, changes] = [new RoleWatcher(REAL_CLOCK), []];
+  watcher.onChange = (_, role) => changes.push(role);
+  const roles = [NO_CLAIM, 'leader', NO_CLAIM, 'unknown', NO_CLAIM, 'follower'].map((role) => {
+    watcher.set('n1', role);
+    return watcher.roleOf('n1');
+  });
+  expect(roles).toEqual(['follower', 'leader', 'follower', 'unknown', 'follower', 'follower']);
+  expect(changes).toEqual(['leader', 'follower', 'unknown', 'follower']);
 });

@@ -5,6 +5,12 @@ import { type ControlClock, sleep, withTimeout } from './timeout.ts';
 
 /** The role of a node that is down, does not respond, or has not been asked. */
 export const UNKNOWN_ROLE = 'unknown';
+export const FOLLOWER_ROLE = 'follower';
+/**
+ * The node does not claim to lead, but has not said that it follows either: it may only be starting. Such a
+ * node counts as a follower, but `onChange` does not report that unless the node has had another role.
+ */
+export const NO_CLAIM = 'no claim';
 
 export const REQUEST_POLLING = { intervalMs: 200, timeoutMs: 1000 } as const;
 
@@ -20,6 +26,8 @@ export class RoleWatcher {
   onChange: (node: NodeId, role: string, unseenMs: number | undefined) => void = () => {};
   readonly #clock: ControlClock;
   readonly #roles = new Map<NodeId, string>();
+  /** The nodes of which only `NO_CLAIM` is known. */
+  readonly #presumedFollowers = new Set<NodeId>();
   /** When the poll began that last returned a node's role. Its response may describe any moment since. */
   readonly #seenMs = new Map<NodeId, number>();
   /** The probes in flight. */
@@ -33,11 +41,18 @@ export class RoleWatcher {
   }
 
   roleOf(node: NodeId): string {
-    return this.#roles.get(node) ?? UNKNOWN_ROLE;
+    return this.#presumedFollowers.has(node) ? FOLLOWER_ROLE : (this.#roles.get(node) ?? UNKNOWN_ROLE);
   }
 
-  set(node: NodeId, role: string): void {
-    if (role === this.roleOf(node)) return;
+  set(node: NodeId, seen: string): void {
+    const previous = this.#roles.get(node) ?? UNKNOWN_ROLE;
+    if (seen === NO_CLAIM && previous === UNKNOWN_ROLE) {
+      this.#presumedFollowers.add(node);
+      return;
+    }
+    this.#presumedFollowers.delete(node);
+    const role = seen === NO_CLAIM ? FOLLOWER_ROLE : seen;
+    if (role === previous) return;
     this.#roles.set(node, role);
     const seenMs = this.#seenMs.get(node);
     if (role !== UNKNOWN_ROLE) this.#seenMs.delete(node);

@@ -323,13 +323,21 @@ export class Clauses {
   }
 
   /** A restarted node may have been elected again, or may only have started in its former role. */
-  comeback({ node, fromMs, isObserved }: NodeSpan, { until }: Downtime): string {
-    const rival = this.#finding.leaders.terms.findLast(
-      (term) => term.node !== node && term.fromMs < fromMs && fromMs < (term.lastSeenMs ?? term.untilMs),
-    );
-    const claim = `claimed to lead again ${isObserved ? 'by' : 'at'} ${moment(fromMs)}`;
+  comeback(term: NodeSpan): string {
+    const { node, fromMs, isObserved } = term;
+    const { leaders } = this.#finding;
+    const { differences } = this.#trail;
+    const previous = leaders.terms.findLast((each) => each.node === node && each.fromMs < fromMs)!;
+    const downtime = this.#trail
+      .downtimesOf(node)
+      .findLast(
+        ({ until }) =>
+          until !== NEVER && differences.msAt(until) > previous.fromMs && differences.msAt(until) <= fromMs,
+      );
+    const rival = leaders.rivalOf(term);
+    const subject = downtime === undefined ? node : `${this.restart(node, downtime)}, and`;
     const despite = rival && `, although ${rival.node} had claimed that role since ${moment(rival.fromMs)}`;
-    return `${node} restarted at ${this.#time(until)}, and ${claim}${despite ?? ''}`;
+    return `${subject} claimed to lead again ${isObserved ? 'by' : 'at'} ${moment(fromMs)}${despite ?? ''}`;
   }
 
   /** Whose state the observer got. Empty if that is not known. */

@@ -29,6 +29,7 @@ const DEFECTS: Readonly<Record<KnownFinding['kind'], Defect>> = {
   'former-leader-write': { stage: 'replicated', defect: 'out-of-order' },
   'former-leader-read': { stage: 'observed', defect: 'missing' },
   'shared-term': { stage: 'replicated', defect: 'out-of-order' },
+  comeback: { stage: 'replicated', defect: 'out-of-order' },
   stale: { stage: 'observed', defect: 'missing' },
   unreplicated: { stage: 'replicated', defect: 'missing' },
   overwritten: { stage: 'retained', defect: 'out-of-order' },
@@ -56,6 +57,7 @@ const KINDS_OF_FAILOVER: readonly Finding['kind'][] = [
   'former-leader-write',
   'former-leader-read',
   'shared-term',
+  'comeback',
 ];
 const FAULTS_LISTED_MAX = 3;
 

@@ -11,7 +11,7 @@ import type { ReadPath } from './read-path.ts';
 import { sideLossOf } from './side-loss.ts';
 import type { StoredCopy } from './stored-copies.ts';
 import { overlappingWrite } from './suspects.ts';
-import { type Downtime, isByCrash, isHeld, isLoss, type Trail } from './trail.ts';
+import { type Downtime, isByCrash, isHeld, isLoss } from './trail.ts';
 import { NEVER, type Transfer } from './transfers.ts';
 
 export type Mechanism =
@@ -19,8 +19,8 @@ export type Mechanism =
   | { readonly kind: 'lost' }
   /** A node that lacked the write became the leader. */
   | { readonly kind: 'failover'; readonly election: NodeSpan }
-  /** The leader that had acknowledged the write lost it in this downtime, and then began another term. */
-  | { readonly kind: 'restarted-leader'; readonly election: NodeSpan; readonly downtime: Downtime }
+  /** The leader that had acknowledged the write lost it in a crash, and then began another term. */
+  | { readonly kind: 'restarted-leader'; readonly election: NodeSpan }
   /** A node still acted as the leader after this election, and accepted the write or answered the read. */
   | {
       readonly kind: 'former-leader-write' | 'former-leader-read';
@@ -29,6 +29,13 @@ export type Mechanism =
     }
   /** The same, but the two nodes have declared the same term, so neither is the former leader. */
   | { readonly kind: 'shared-term'; readonly election: NodeSpan; readonly node: string }
+  /** A former leader took up its role again beside its successor, and one of the two lacked the write. */
+  | {
+      readonly kind: 'comeback';
+      readonly election: NodeSpan;
+      readonly successor: NodeSpan;
+      readonly lacking: string;
+    }
   /** The read used only nodes that lacked the write, and this one had lost it in a crash. */
   | { readonly kind: 'forgotten'; readonly node: string }
   /** The read used only nodes that lacked the write. */
@@ -124,19 +131,29 @@ function lackingLeader({ trail, leaders, path, exposure, at }: Facts): Mechanism
     .find(
       (term) => term.fromMs > (former?.fromMs ?? differences.msAt(sent)) && lacked(term) && isReplica(term),
     );
-  if (election === undefined) return undefined;
-  const downtime = election.node === former?.node ? forgettingDowntime(trail, former.node, at) : undefined;
-  if (downtime !== undefined) return { kind: 'restarted-leader', election, downtime };
+  if (election === undefined) {
+    const rival = former && leaders.rivalOf(former);
+    return rival && lacked(rival) && isReplica(rival) ? comeback(leaders, former, rival, rival) : undefined;
+  }
+  const holding = trail.holding(election.node, at);
+  if (election.node === former?.node && isLoss(holding) && isByCrash(holding))
+    return { kind: 'restarted-leader', election };
+  const resumed = former && comeback(leaders, election, former, election);
+  if (resumed !== undefined) return resumed;
   return former === undefined || election.fromMs > differences.msAt(sent)
     ? { kind: 'failover', election }
     : twoLeaders('former-leader-write', former, election);
 }
 
-/** The downtime in which a crash took the node's last copy. */
-function forgettingDowntime(trail: Trail, node: string, at: number): Downtime | undefined {
-  const holding = trail.holding(node, at);
-  if (!isLoss(holding) || !isByCrash(holding)) return undefined;
-  return trail.downtimesOf(node).find(({ until }) => until >= holding.at && until < at);
+function comeback(
+  leaders: Leaders,
+  election: NodeSpan,
+  successor: NodeSpan,
+  lacking: NodeSpan,
+): Mechanism | undefined {
+  return leaders.isComeback(election, successor)
+    ? { kind: 'comeback', election, successor, lacking: lacking.node }
+    : undefined;
 }
 
 function twoLeaders(
@@ -154,7 +171,8 @@ function badRead(facts: Facts): Mechanism | undefined {
   const [source, ...others] = path.sources;
   const own = others.length === 0 ? leaders.at(at).find(({ node }) => node === source) : undefined;
   const election = own && leaders.successorOf(own, at);
-  if (election !== undefined) return twoLeaders('former-leader-read', own!, election);
+  if (election !== undefined)
+    return comeback(leaders, election, own!, own!) ?? twoLeaders('former-leader-read', own!, election);
   const node = path.sources.find((each) => isHeld(trail.holding(each, at)));
   if (node === undefined) {
     const crashed = path.sources.find((each) => [trail.holding(each, at)].filter(isLoss).some(isByCrash));

@@ -43,6 +43,23 @@ export class Leaders {
     return (term.lastSeenMs ?? term.untilMs) <= differences.msAt(until) ? term : undefined;
   }
 
+  /** The last term of another node that had begun before this one, and was seen to last beyond its start. */
+  rivalOf({ node, fromMs }: NodeSpan): NodeSpan | undefined {
+    return this.terms.findLast(
+      (term) => term.node !== node && term.fromMs < fromMs && fromMs < (term.lastSeenMs ?? term.untilMs),
+    );
+  }
+
+  /**
+   * Whether the term only continues a claim that is older than the rival's, as when a primary restarts with
+   * its old configuration. The node has then not succeeded its rival, although its term began later.
+   */
+  isComeback(term: NodeSpan, rival: NodeSpan): boolean {
+    const previous = this.terms.findLast(({ node, fromMs }) => node === term.node && fromMs < term.fromMs);
+    if (!term.isResumed || previous === undefined || rival.untilMs <= term.fromMs) return false;
+    return previous.fromMs < rival.fromMs || this.isComeback(previous, rival);
+  }
+
   /** The term of another node that had superseded this one by that moment. */
   successorOf({ node, fromMs }: NodeSpan, moment: number): NodeSpan | undefined {
     return this.begunBy(moment).findLast((term) => term.node !== node && term.fromMs > fromMs);

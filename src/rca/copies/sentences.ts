@@ -2,6 +2,7 @@
 import { rivalriesOf, rivalryText } from '../../core/failover/rivalry.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
+import { stepDownText } from '../conclusion/wording/clauses.ts';
 import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
@@ -48,6 +49,10 @@ function headlineOf(finding: KnownFinding): string {
       return `The former leader ${finding.node} served a read`;
     case 'shared-term':
       return `${finding.node} and ${finding.election.node} were both elected leader for term ${finding.election.term}`;
+    case 'comeback': {
+      const { election, successor, lacking } = finding;
+      return `The former leader ${election.node} led again beside its successor ${successor.node}, and a write was missing on ${lacking}`;
+    }
     case 'stale':
       return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
     case 'unreplicated':
@@ -96,11 +101,11 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       return [spread, before, [say.election(leader), ...say.losses(late), ...read], doubt];
     }
     case 'restarted-leader': {
-      const { election: term, downtime } = finding;
+      const term = finding.election;
       const isOwn = ([node]: [string, Loss]): boolean => node === term.node;
       const read = path?.sources?.includes(term.node) ? say.read(term) : [];
       const others = [...say.losses(lost.filter((each) => !isOwn(each))), ...stillHeld(finding)];
-      return [spread, say.losses(lost.filter(isOwn)), [say.comeback(term, downtime)], others, read];
+      return [spread, say.losses(lost.filter(isOwn)), [say.comeback(term)], others, read];
     }
     case 'former-leader-write': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} had not stepped down`;
@@ -118,6 +123,19 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
         spread,
         say.read(),
       ];
+    case 'comeback': {
+      const { election: term, successor, lacking } = finding;
+      const since = trail.differences.momentAt(term.fromMs);
+      const ended = [term, successor].flatMap(({ node }) => finding.leaders.stepDown(node, since, at) ?? []);
+      const stepDowns = ended.map(stepDownText).filter((clause) => !losses.includes(clause));
+      const isFirst = trail.differences.msAt(finding.exposure.response.sent) < term.fromMs;
+      const write = [spread, say.state(lacking)];
+      return [
+        ...write.toSpliced(isFirst ? 1 : 0, 0, [say.comeback(term)]),
+        [...stepDowns, ...losses],
+        say.read(),
+      ];
+    }
     case 'forgotten':
     case 'stale': {
       const states = path!.sources!.flatMap((node) => say.state(node));
@@ -232,9 +250,22 @@ function recentElection({ leaders, path, suspect, trail, at }: Finding): NodeSpa
   return last && last.fromMs > writtenMs && path?.sources?.includes(last.node) ? last : undefined;
 }
 
+/** A copy in a file may be of no use, as when a restarted program ignores an unfinished transfer. */
 function stillHeld({ trail, at }: Finding): string[] {
-  const nodes = trail.holders(at);
-  return nodes.length === 0 ? [] : [`${nodesText(nodes, trail.nodes)} still had a copy`];
+  const holders = trail.holders(at);
+  const running = holders.filter((node) =>
+    trail.memoryOf(node).some(({ from, until }) => from <= at && at < until),
+  );
+  const inFiles = holders.flatMap((node) => {
+    const holding = trail.holding(node, at);
+    return 'copy' in holding && !running.includes(node)
+      ? `${node} still had the value in the file ${holding.copy.file.path}`
+      : [];
+  });
+  return [
+    ...(running.length === 0 ? [] : [`${nodesText(running, trail.nodes)} still had a copy`]),
+    ...inFiles,
+  ];
 }
 
 function neverReceived({ trail, at }: Finding): string[] {
