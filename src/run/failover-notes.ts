@@ -11,6 +11,8 @@ import { DEPOSING_KINDS, HOLD_S_MAX } from './held-fault.ts';
 import { reproduceCommand } from './reproduce.ts';
 import type { RunRecord } from './verdict.ts';
 
+const DISCOVERY_S = 30;
+
 export interface RunFailovers extends FailoverNotes {
   readonly failovers?: readonly Failover[] | undefined;
 }
@@ -54,6 +56,8 @@ function holdingCommand(scenario: Scenario, { nemesis }: FaultRecord, faultMs: n
   return reproduceCommand({
     ...system,
     pace: 'failover',
+    // If a held fault has brought no failover, it may have come before the nodes had discovered each other.
+    ...(scenario.pace === 'failover' && { loadDelayS: Math.max(DISCOVERY_S, scenario.loadDelayS ?? 0) }),
     timeLimitS: Math.max(HOLD_S_MAX, 2 * Math.ceil(faultMs / 1000)),
     // The scenario names a user's nemesis by its file.
     nemeses: scenario.nemeses.includes(nemesis) ? [nemesis] : scenario.nemeses,

@@ -23,6 +23,7 @@ it('warns in a test, and is unknown in a soak, if the leader never changes', asy
   const user = new InProcessUser();
   const test = await user.runJson(`test ${NEVER} --pace failover --recovery 2 --seed 1`);
   expect(test).toMatchObject({ valid: true, warningDetails: [{ code: 'untested-failover' }] });
+  expect(test.warnings[0]).toMatch(/--load-delay 30\b/);
   const soak = await user.runJson(`soak ${NEVER} --recovery 2 --seeds 1`);
   expect(soak).toMatchObject({ valid: 'unknown', causes: [{ code: 'untested-failover' }] });
   expect(soak.reasons[0]).toMatch(/^failover was not tested: .* --pace failover .*--time-limit 120/);
