@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../catalog.ts';
 import { History } from '../core/history/history.ts';
+import { resolveScenario } from '../run/resolve.ts';
 import { warningsOfRun } from './run-warnings.ts';
 
 const messagesOf = (valid, run) => warningsOfRun(valid, run).map(({ message }) => message);
@@ -68,24 +70,30 @@ describe('two nodes that claim to lead', () => {
   const faults = [
     { nemesis: 'pause', nodes: ['n1'], effectCount: 1, evidence: {}, atMs: 1000, untilMs: 2000 },
   ];
-  const messagesWith = (former, later) => {
+  const messagesWith = async (former, later) => {
+    const scenario = await resolveScenario(
+      { target: 'raft', nemeses: ['pause'], recoveryS: 20 },
+      new Catalog(),
+    );
     const leaderships = [
       { node: 'n1', fromMs: 0, untilMs: null, ...former },
       { node: 'n2', fromMs: 2000, untilMs: null, ...later },
     ];
-    const run = { scenario: { recoveryS: 20 }, history, faults, results: [], evidence: { leaderships } };
+    const run = { scenario, history, faults, results: [], evidence: { leaderships } };
     return messagesOf(false, run);
   };
 
-  it('are named with the updates that each has acknowledged meanwhile', () => {
-    expect(messagesWith({ untilMs: 3000 })).toEqual([
+  it('are named with the updates that each has acknowledged meanwhile', async () => {
+    expect(await messagesWith({ untilMs: 3000 })).toEqual([
       'n1 and n2 both claimed to lead, at least from 2.000 s to 2.301 s, and both acknowledged updates ' +
         'in that time (2 on n1, 1 on n2)',
     ]);
   });
 
-  it('need a longer recovery period if neither has stepped down', () => {
-    expect(messagesWith()).toEqual([expect.stringMatching(/when the run ended.*--recovery 60$/)]);
+  it('need a longer recovery period if neither has stepped down', async () => {
+    expect(await messagesWith()).toEqual([
+      expect.stringMatching(/ended before n1 or n2 had stepped down.* test raft .*--recovery 60\b/),
+    ]);
   });
 
   it.each([
@@ -93,7 +101,7 @@ describe('two nodes that claim to lead', () => {
     ['both led before the first fault', {}, { fromMs: 500 }],
     ['they lead different groups', { group: 'a' }, { group: 'b' }],
     ['only one has acknowledged updates', {}, { fromMs: 2250 }],
-  ])('are no rivals if %s', (_, former, later) => {
-    expect(messagesWith(former, later)).toEqual([]);
+  ])('are no rivals if %s', async (_, former, later) => {
+    expect(await messagesWith(former, later)).toEqual([]);
   });
 });

@@ -10,6 +10,7 @@ import { delayTotals } from '../core/verdict/fault-delay.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/warnings/of-results.ts';
 import { type Warning, warning } from '../core/warnings/warning.ts';
+import { reproduceCommand } from '../run/reproduce.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { downtimeWarnings, egressWarnings, recoveryWarnings } from '../views/run-warnings.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
@@ -58,8 +59,9 @@ function rivalLeaderWarnings({ scenario, history, faults: [fault], evidence }: W
   );
   const rivalries = first.length > 1 ? [] : rivalriesOf(leaderships, history);
   const rivalry = rivalries.find(({ isOpen }) => isOpen) ?? rivalries[0];
-  const longerRecoveryS = Math.max(LONGER_RECOVERY.secondsMin, LONGER_RECOVERY.factor * scenario.recoveryS);
-  return rivalry === undefined ? [] : [warning('rival-leaders', { ...rivalry, longerRecoveryS })];
+  if (rivalry === undefined) return [];
+  const recoveryS = Math.max(LONGER_RECOVERY.secondsMin, LONGER_RECOVERY.factor * scenario.recoveryS);
+  return [warning('rival-leaders', { ...rivalry, command: reproduceCommand({ ...scenario, recoveryS }) })];
 }
 
 /** The brief pace withholds faults by design. A shorter time is only a line of the run's summary. */

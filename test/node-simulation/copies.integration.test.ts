@@ -176,6 +176,13 @@ describe('a write that is gone', () => {
     expect(pictureOf(late, []).lanes[0].leader).toMatchObject([{ lastSeenMs: polled.lastSeenMs }]);
   });
 
+  it('may have been dropped unseen by a former leader without files', async () => {
+    const heal = fault(3, 'stop-partition', ['db-1']);
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), heal, op(8, 1, 'read')];
+    const { text } = await explained('failover,unreplicated,resyncs,no-disk', ops);
+    expect(text).toContain('db-1 had stopped leading by T; db-1 had the write only in memory, and may have');
+  });
+
   it('is not blamed on the leader of another shard, although the source of the read is not known', async () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
     const { finding } = (await explained('failover,unreplicated', ops)).replay;
@@ -227,7 +234,7 @@ describe('a write that is gone', () => {
       const ops = [...restart, write, op(4, reader, 'read')].sort((a, b) => a.timeNs - b.timeNs);
       const { text, replay } = await explained('failover,unreplicated', ops);
       expect(text.split('\n')[0]).toBe(
-        `The former leader db-1 led again beside its successor db-2, and a write was missing on ${lacking}.`,
+        `The former leader db-1 acted as the leader again, although db-2 had taken over; ${lacking} lacked a write.`,
       );
       expect(text).toContain(
         'db-1 restarted at T, after a kill at T, and claimed to lead again by T, although',

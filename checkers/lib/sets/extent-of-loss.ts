@@ -17,7 +17,7 @@ export function extentOfLoss(
   const calmCount = ends
     .map((end) => history.timeNsAt(end) / NS_PER_MS)
     .filter((ms) => faults.every(({ atMs, untilMs }) => ms < atMs || ms > (untilMs ?? Infinity))).length;
-  const calm =
-    faults.length === 0 || calmCount === 0 ? '' : `, ${calmCount} of them while no fault was active`;
+  const share = calmCount === adds.length ? 'each' : calmCount;
+  const calm = faults.length === 0 || calmCount === 0 ? '' : `, ${share} of them while no fault was active`;
   return `The read lacks ${adds.length} elements, all added${where} from ${at(first)} to ${at(last)}${calm}.`;
 }

@@ -2,6 +2,7 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { unsettledText } from '../../core/failover/rivalry.ts';
 import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { originalRunText } from '../../core/scenario.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
@@ -86,7 +87,7 @@ export const explain: Command = async (options, session) => {
 function unsettledLines({ stored }: ShrinkRequest): string[] {
   return warningsIn(stored.result ?? {})
     .filter(({ code, data }) => code === 'rival-leaders' && data.isOpen)
-    .map(({ message }) => `The run has a warning: ${message}.`);
+    .map(({ data }) => `Warning: ${unsettledText(data as Parameters<typeof unsettledText>[0])}`);
 }
 
 /** Prints the result of each step when it ends. `beforeShrunk` introduces the text about the shrunk run. */

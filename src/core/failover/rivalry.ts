@@ -62,3 +62,11 @@ export function rivalryText({ nodes, updateCounts, fromMs, untilMs }: Rivalry): 
     `updates in that time (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`
   );
 }
+
+/** `command` repeats the run with a longer recovery period. */
+export function unsettledText({ nodes, command }: Pick<Rivalry, 'nodes'> & { command: string }): string {
+  return (
+    `the run ended before ${nodes.join(' or ')} had stepped down, so an update that its last reads lack may ` +
+    `still survive; to see which updates are lost in the end, run: ${command}`
+  );
+}

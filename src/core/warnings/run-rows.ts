@@ -1,6 +1,6 @@
 /** The warnings about one run: what it has touched, and what its faults have left untested. */
 
-import { type Rivalry, rivalryText } from '../failover/rivalry.ts';
+import { type Rivalry, rivalryText, unsettledText } from '../failover/rivalry.ts';
 import { type UntestedFailover, untestedFailoverText } from '../failover/summary.ts';
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
 import type { SlowRecovery, UntestedBound } from '../liveness/declared-bounds.ts';
@@ -64,11 +64,8 @@ export const RUN_WARNINGS = {
   },
   'rival-leaders': {
     accompaniesFailure: true,
-    text: (data: Rivalry & { longerRecoveryS: number }) =>
-      data.isOpen
-        ? `${rivalryText(data)}; both still claimed to lead when the run ended, so the last reads do not show ` +
-          `whose updates are lost in the end; to find that out, repeat the run with --recovery ${data.longerRecoveryS}`
-        : rivalryText(data),
+    text: (data: Rivalry & { command: string }) =>
+      data.isOpen ? `${rivalryText(data)}; ${unsettledText(data)}` : rivalryText(data),
   },
   'untested-failover': {
     text: (untested: UntestedFailover) => untestedFailoverText(untested),

@@ -25,7 +25,7 @@ export function findingSentences(
   siteOf: SiteOf,
 ): string[] {
   const story = clausesOf(finding, new Clauses(finding, faults, siteOf));
-  return [[headlineOf(finding)], ...story, rivalryClause(finding)]
+  return [[headlineOf(finding)], ...story, unseenDiscards(finding, story.flat()), rivalryClause(finding)]
     .filter((clauses) => clauses.length > 0)
     .flatMap((clauses) => (clauses.join('; ').length > SENTENCE_CHARS_MAX ? clauses : clauses.join('; ')))
     .map((text) => sentence(text, finding.trail.nodes));
@@ -51,7 +51,8 @@ function headlineOf(finding: KnownFinding): string {
       return `${finding.node} and ${finding.election.node} were both elected leader for term ${finding.election.term}`;
     case 'comeback': {
       const { election, successor, lacking } = finding;
-      return `The former leader ${election.node} led again beside its successor ${successor.node}, and a write was missing on ${lacking}`;
+      const again = `The former leader ${election.node} acted as the leader again`;
+      return `${again}, although ${successor.node} had taken over; ${lacking} lacked a write`;
     }
     case 'stale':
       return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
@@ -200,6 +201,17 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       return [[say.exposure()], [first!, ...restarted, say.sending(origin, 'it', trail), second!]];
     }
   }
+}
+
+/** A former leader that rejoins as a follower often drops its own writes, but only a file would show that. */
+function unseenDiscards(finding: KnownFinding, stated: readonly string[]): string[] {
+  if (!('election' in finding)) return [];
+  const { trail, leaders, exposure, at } = finding;
+  const { from: node, sent } = exposure.response;
+  const term = leaders.stepDown(node, sent, at);
+  if (term === undefined || trail.holding(node, at).state !== 'memory') return [];
+  const doubt = `${node} had the write only in memory, and may have discarded it as a follower, which only its log could show`;
+  return stated.includes(stepDownText(term)) ? [doubt] : [stepDownText(term), doubt];
 }
 
 /** A conclusion follows one write, but a change of leader that has lost it may have lost many more. */
