@@ -85,7 +85,7 @@ describe('two nodes that claim to lead', () => {
 
   it('are named with the updates that each has acknowledged meanwhile', async () => {
     expect(await messagesWith({ untilMs: 3000 })).toEqual([
-      'n1 and n2 both claimed to lead, at least from 2.000 s to 2.301 s, and both acknowledged updates ' +
+      'the nodes n1 and n2 both claimed to lead, at least from 2.000 s to 2.301 s, and both acknowledged updates ' +
         'in that time (2 on n1, 1 on n2)',
     ]);
   });

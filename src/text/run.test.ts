@@ -26,6 +26,16 @@ it.each(['sim', 'local', 'docker', 'compose'])(
   },
 );
 
+it.each([
+  ['sim', true, 'LONGER'],
+  ['sim', false, 'explain a'],
+  ['docker', true, 'explain a'],
+])('repeats only a simulated run that ended with two leaders: %s, %s', (on, isOpen, next) => {
+  const warningDetails = [{ code: 'rival-leaders', data: { isOpen, command: 'LONGER' } }];
+  const result = { valid: false, scenario: { on }, reproduce: 'COMMAND', warningDetails };
+  expect(nextStepLines({ dir: 'a', report: null, replayed: null, result })[2]).toContain(next);
+});
+
 it('gives the cause that the recorded calls show', () => {
   const result = { valid: false, scenario: {}, reproduce: 'COMMAND' };
   const run = { dir: 'a', report: null, replayed: null, result, conclusion: ['A write was made twice.'] };

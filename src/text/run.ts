@@ -19,6 +19,7 @@ import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import { clipped } from '../core/wording.ts';
 import { probesOf } from '../views/probes.ts';
+import { openRivalryOf } from '../views/run-warnings.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { testedName } from '../views/tested-name.ts';
 import { assertionLines } from './assertions.ts';
@@ -309,13 +310,14 @@ export function nextStepLines(
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
     : `NOT the same: ${replayed?.difference ?? 'the first run differs from the later ones'}`;
+  // Only a simulated run is sure to fail in the same way again.
+  const longerRun = isSimulated(result.scenario) ? openRivalryOf(result)?.command : undefined;
+  const next = longerRun ?? `npx --no-install faultline explain ${quoted(name)}`;
   return [
     ...(conclusion ? [labelled('cause', conclusion.join(' '))] : []),
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
     labelled('reproduce', result.reproduce),
-    ...(result.valid === false
-      ? ['', labelled('next', `npx --no-install faultline explain ${quoted(name)}`)]
-      : []),
+    ...(result.valid === false ? ['', labelled('next', next)] : []),
     ...pipeLines(result.scenario),
     labelled(report === null ? 'run' : 'report', quoted(displayPath(report ?? dir))),
   ];

@@ -1,4 +1,5 @@
 /** The warnings that follow from the stored facts of one run, or from those of many runs together. */
+import type { ReportedRivalry } from '../core/failover/rivalry.ts';
 import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
@@ -23,6 +24,12 @@ export function warningsBesideSlowRecovery(result: RecoveryNotes & Warned): Warn
   const warningDetails =
     result.warningDetails ?? recoveryWarnings({ slowestRecovery: result.slowestRecovery });
   return warningsIn({ ...result, warningDetails }).filter(({ code }) => code !== 'slow-recovery');
+}
+
+/** Set if the run ended with two leaders, so that a write that it seems to have lost may still survive. */
+export function openRivalryOf(result: Warned): ReportedRivalry | undefined {
+  const found = result.warningDetails?.find(({ code, data }) => code === 'rival-leaders' && data.isOpen);
+  return found?.data as ReportedRivalry | undefined;
 }
 
 export function egressWarnings(egress: EgressEvidence | undefined): Warning[] {

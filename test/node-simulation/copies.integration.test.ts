@@ -224,27 +224,34 @@ describe('a write that is gone', () => {
   });
 
   it.each([
-    ['after the restart, and read on the successor', op(3.5, 0, 'write', 4711), 1, 'db-2'],
-    ['by the successor, and read on the former leader', op(3.5, 1, 'write', 4711), 0, 'db-1'],
-    ['by the successor before the restart', op(2.9, 1, 'write', 4711), 0, 'db-1'],
-  ])(
-    'does not make a successor the former leader: a write accepted %s',
-    async (_, write, reader, lacking) => {
-      const restart = [fault(2, 'kill', ['db-1']), fault(3, 'start', ['db-1'])];
-      const ops = [...restart, write, op(4, reader, 'read')].sort((a, b) => a.timeNs - b.timeNs);
-      const { text, replay } = await explained('failover,unreplicated', ops);
-      expect(text.split('\n')[0]).toBe(
-        `The former leader db-1 acted as the leader again, although db-2 had taken over; ${lacking} lacked a write.`,
-      );
-      expect(text).toContain(
-        'db-1 restarted at T, after a kill at T, and claimed to lead again by T, although',
-      );
-      // A node that has followed in the meantime has been elected again.
-      const { finding } = replay;
-      const elected = finding.leaders.terms.map(({ isResumed: _, ...term }) => term);
-      expect(findingOf(finding, finding.path, elected).kind).not.toBe('comeback');
-    },
-  );
+    [
+      'after the restart, and read on the successor',
+      op(3.5, 0, 'write', 4711),
+      1,
+      ', and accepted a write that db-2 lacked',
+    ],
+    [
+      'by the successor, and read on the former leader',
+      op(3.5, 1, 'write', 4711),
+      0,
+      '; db-1 lacked a write',
+    ],
+    ['by the successor before the restart', op(2.9, 1, 'write', 4711), 0, '; db-1 lacked a write'],
+  ])('does not make a successor the former leader: a write accepted %s', async (_, write, reader, harm) => {
+    const restart = [fault(2, 'kill', ['db-1']), fault(3, 'start', ['db-1'])];
+    const ops = [...restart, write, op(4, reader, 'read')].sort((a, b) => a.timeNs - b.timeNs);
+    const { text, replay } = await explained('failover,unreplicated', ops);
+    expect(text.split('\n')[0]).toBe(
+      `The former leader db-1 acted as the leader again, although db-2 had taken over${harm}.`,
+    );
+    expect(text).toContain(
+      'db-1 restarted at T, after a kill at T, and claimed to lead again by T, although',
+    );
+    // A node that has followed in the meantime has been elected again.
+    const { finding } = replay;
+    const elected = finding.leaders.terms.map(({ isResumed: _, ...term }) => term);
+    expect(findingOf(finding, finding.path, elected).kind).not.toBe('comeback');
+  });
 
   it('is said to be in a file if no process of its node has it', async () => {
     const [write, ...rest] = powerFailure(['db-3']);

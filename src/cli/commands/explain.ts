@@ -6,7 +6,6 @@ import { unsettledText } from '../../core/failover/rivalry.ts';
 import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { originalRunText } from '../../core/scenario.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
-import { warningsIn } from '../../core/warnings/warning.ts';
 import { withdrawalOf } from '../../engine/explain/original-cause.ts';
 import { causeOfStored, precedesFaults } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
@@ -39,6 +38,7 @@ import { pipeLines } from '../../text/run.ts';
 import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../../text/shrink.ts';
 import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
+import { openRivalryOf } from '../../views/run-warnings.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
 import { closestRun, type SimulatorSearch } from '../../views/simulator-search.ts';
 import { symptomFirst } from '../../views/symptom-first.ts';
@@ -72,7 +72,8 @@ const NO_SEARCH: SimulatorSearch = {
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
   const request = withStartupSpent(shrinkRequestOf(options, 'explain', session.terminal), session);
-  session.terminal.print(paragraph(unsettledLines(request)));
+  const rivalry = openRivalryOf(request.stored.result ?? {});
+  if (rivalry !== undefined) session.terminal.print(paragraph([`Warning: ${unsettledText(rivalry)}`]));
   if (!(await isDeterministic(request.stored, contextOf(session))))
     return explainReal(request, runsDirOf(options), session);
   const explained = await explainSimulated(request, session);
@@ -82,13 +83,6 @@ export const explain: Command = async (options, session) => {
   session.terminal.print(closingLines(explained, request, forReal));
   return { exitCode: EXIT.invalid, json: jsonOf(explained, request) };
 };
-
-/** If the run ended with two leaders, the write that the conclusion follows may have survived in the end. */
-function unsettledLines({ stored }: ShrinkRequest): string[] {
-  return warningsIn(stored.result ?? {})
-    .filter(({ code, data }) => code === 'rival-leaders' && data.isOpen)
-    .map(({ data }) => `Warning: ${unsettledText(data as Parameters<typeof unsettledText>[0])}`);
-}
 
 /** Prints the result of each step when it ends. `beforeShrunk` introduces the text about the shrunk run. */
 async function explainSimulated(

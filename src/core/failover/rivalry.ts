@@ -23,6 +23,11 @@ export interface Rivalry {
   readonly isOpen: boolean;
 }
 
+export interface ReportedRivalry extends Rivalry {
+  /** Repeats the run with a longer recovery period. */
+  readonly command: string;
+}
+
 /** `leaderships` are in the order of their starts. The rivalry with the most updates comes first. */
 export function rivalriesOf(leaderships: readonly Claim[], history: History): Rivalry[] {
   const total = ({ updateCounts }: Rivalry): number => updateCounts[0] + updateCounts[1];
@@ -58,13 +63,12 @@ function claimedUntilMs({ lastSeenMs, untilMs }: Claim): number {
 export function rivalryText({ nodes, updateCounts, fromMs, untilMs }: Rivalry): string {
   const [from, until] = [fromMs, untilMs].map((ms) => `${(ms / 1000).toFixed(3)} s`);
   return (
-    `${nodes.join(' and ')} both claimed to lead, at least from ${from} to ${until}, and both acknowledged ` +
-    `updates in that time (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`
+    `the nodes ${nodes.join(' and ')} both claimed to lead, at least from ${from} to ${until}, and both ` +
+    `acknowledged updates in that time (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`
   );
 }
 
-/** `command` repeats the run with a longer recovery period. */
-export function unsettledText({ nodes, command }: Pick<Rivalry, 'nodes'> & { command: string }): string {
+export function unsettledText({ nodes, command }: ReportedRivalry): string {
   return (
     `the run ended before ${nodes.join(' or ')} had stepped down, so an update that its last reads lack may ` +
     `still survive; to see which updates are lost in the end, run: ${command}`

@@ -52,6 +52,7 @@ export function failoverText({ count, shortestMs, longestMs }: FailoverSummary):
 export function untestedFailoverText({ faultMs, isLeaderless, command }: UntestedFailover): string {
   const why = isLeaderless
     ? 'no node ever claimed to lead; check how the target finds its leader, and run'
-    : `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; to give the cluster more time, run`;
+    : `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; ` +
+      'it may have been too short, or have come before the nodes knew each other; to try again, run';
   return `failover was not tested: ${why}: ${command}`;
 }

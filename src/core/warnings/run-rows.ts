@@ -1,6 +1,6 @@
 /** The warnings about one run: what it has touched, and what its faults have left untested. */
 
-import { type Rivalry, rivalryText, unsettledText } from '../failover/rivalry.ts';
+import { type ReportedRivalry, rivalryText, unsettledText } from '../failover/rivalry.ts';
 import { type UntestedFailover, untestedFailoverText } from '../failover/summary.ts';
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
 import type { SlowRecovery, UntestedBound } from '../liveness/declared-bounds.ts';
@@ -64,7 +64,7 @@ export const RUN_WARNINGS = {
   },
   'rival-leaders': {
     accompaniesFailure: true,
-    text: (data: Rivalry & { command: string }) =>
+    text: (data: ReportedRivalry) =>
       data.isOpen ? `${rivalryText(data)}; ${unsettledText(data)}` : rivalryText(data),
   },
   'untested-failover': {

@@ -52,7 +52,11 @@ function headlineOf(finding: KnownFinding): string {
     case 'comeback': {
       const { election, successor, lacking } = finding;
       const again = `The former leader ${election.node} acted as the leader again`;
-      return `${again}, although ${successor.node} had taken over; ${lacking} lacked a write`;
+      const hasAccepted = finding.exposure.response.from === election.node && lacking === successor.node;
+      const harm = hasAccepted
+        ? `, and accepted a write that ${lacking} lacked`
+        : `; ${lacking} lacked a write`;
+      return `${again}, although ${successor.node} had taken over${harm}`;
     }
     case 'stale':
       return `A read was served by ${listed(finding.path!.sources!)}, which lacked a write`;
@@ -210,7 +214,7 @@ function unseenDiscards(finding: KnownFinding, stated: readonly string[]): strin
   const { from: node, sent } = exposure.response;
   const term = leaders.stepDown(node, sent, at);
   if (term === undefined || trail.holding(node, at).state !== 'memory') return [];
-  const doubt = `${node} had the write only in memory, and may have discarded it as a follower, which only its log could show`;
+  const doubt = `${node} had the write only in memory, and may have discarded it as a follower; see its log from then on`;
   return stated.includes(stepDownText(term)) ? [doubt] : [stepDownText(term), doubt];
 }
 
