@@ -108,6 +108,35 @@ it('does not blame a crash for a write that a usual request would have made befo
   expect(run.diagnose('lost', { id: 7 })).toMatchObject({ stage: 'sent', defect: 'missing' });
 });
 
+it('does not take a heartbeat that contains the id of an earlier request for the write of that request', () => {
+  const stageWith = (heartbeats) => {
+    const run = new ScriptedRun();
+    run.outsideWitness(() => run.request('add', 0).end());
+    for (let i = 0; i < heartbeats; i++) run.task('worker').call('redis', 'SET epoch 0', 'OK');
+    run.request('add', 7).end();
+    run.request('read').end();
+    return run.diagnose('lost', { id: 7 })?.stage ?? 'unknown';
+  };
+  expect(stageWith(1)).toBe('sent');
+  expect(stageWith(2)).toBe('unknown');
+});
+
+it('does not deny the write of a native server that wrote a file for it, and reads from no other node', () => {
+  const stageWith = (hasWritten) => {
+    const run = new ScriptedRun();
+    run.add('api', { kind: 'native' });
+    run.outsideWitness(() => run.request('add', 6).call('redis', 'SADD s 6', '1').end());
+    const add = run.request('add', 7);
+    if (hasWritten) add.write('log', '\x07').file('fsync', ['log']);
+    add.end();
+    run.request('read').end();
+    const anomaly = { type: 'lost', message: '', ops: [2, 4], detail: { id: 7 } };
+    return diagnose({ ...run.record(), anomaly })?.stage ?? 'unknown';
+  };
+  expect(stageWith(false)).toBe('sent');
+  expect(stageWith(true)).toBe('unknown');
+});
+
 it('blames a broker that did not pass a message on, and never the replica that relies on it', () => {
   const diagnosed = (relayed) => {
     const run = new ScriptedRun();

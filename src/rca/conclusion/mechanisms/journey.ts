@@ -84,7 +84,9 @@ export function usualOperation(
       .filter((each) => each.f === f && each.outcome === 'ok' && !isSuspect(each))
       .filter(({ calls, node }) => !calls.some((call) => call.node === node && isUnsuccessful(call)))
       .slice(0, SAMPLES_MAX);
-    const trails = requests.map((each) => trailOf(run, [each], !each.isRead && hasIds));
+    const trails = requests.map((each) =>
+      withoutPeriodic(trailOf(run, [each], !each.isRead && hasIds), each),
+    );
     const isCommon = ({ shape }: Call): boolean =>
       2 * trails.filter((trail) => trail.some((call) => call.shape === shape && !call.isVoid)).length >
       trails.length;
@@ -93,6 +95,18 @@ export function usualOperation(
     if (samples.length > 0) return samples.sort((a, b) => variety(b) - variety(a))[0];
   }
   return undefined;
+}
+
+/**
+ * The first requests have small ids, which a heartbeat may contain by chance, as an epoch or a count. A write
+ * for a request that went well takes effect once, whereas a heartbeat does so again with the same data.
+ */
+function withoutPeriodic(trail: readonly Call[], request: Request): Call[] {
+  const textOf = ({ node, peer, shape, data }: Call): string => [node, peer, shape, data].join('\n');
+  const background = trail.filter((call) => call.operation !== request.index && isApplied(call));
+  const groups = [...Map.groupBy(background, textOf).values()];
+  const periodic = new Set(groups.filter(({ length }) => length > 1).flat());
+  return trail.filter((call) => !periodic.has(call));
 }
 
 /** Whether some effect of the operation was due, and had not reached the observer's data. */

@@ -27,7 +27,8 @@ export function sent(journey: Journey): Diagnosis | undefined {
   if (!mayBeMissed(journey) || hops.length > 0 || trail.some(({ kind }) => kind === 'write'))
     return undefined;
   const store = observer.calls.findLast(({ kind, protocol }) => kind === 'read' && protocol !== 'file')?.peer;
-  if (store === undefined && !usual?.calls.some(isApplied)) return undefined;
+  if (store === undefined && (!usual?.calls.some(isApplied) || mayHaveStoredLocally(journey)))
+    return undefined;
   const failed = trail.findLast((call) => isUnsuccessful(call, responded));
   // A batch may have carried the data.
   const carriers = run
@@ -62,6 +63,14 @@ export function sent(journey: Journey): Diagnosis | undefined {
         eventAt(run, node, responded, { kind: 'omission', what: 'write', since: received, until: responded }))
       : undefined,
   ]);
+}
+
+/** A native program's file writes are not among the calls, and may have the data in any format. */
+function mayHaveStoredLocally({ run, request: { node, index, received }, observer }: Journey): boolean {
+  if (!run.native.has(node)) return false;
+  return run
+    .fileActions(node, received, observer.received)
+    .some(({ call, operation = index }) => call === 'write' && operation === index);
 }
 
 /** A write ran in another transaction than its request had begun or ended, as on a shared connection. */
