@@ -23,7 +23,7 @@ import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
 import { followOriginal, lostCopiesCause } from './explain/followed-original.ts';
-import { withFinding } from './explain/followed-replay.ts';
+import { withFinding, withUnfollowedCaveat } from './explain/followed-replay.ts';
 import {
   explainedRunOf,
   isOnKernel,
@@ -54,6 +54,8 @@ const ESTIMATE_MARGIN = 1.2;
 interface TimedReplay extends ObservedReplay {
   readonly tookMs: number;
   readonly followed: Explained | undefined;
+  /** The time ended before the experiments on the value had a finding. */
+  readonly isUnfollowed: boolean;
 }
 
 interface ExplainedShrunk extends Explained {
@@ -85,7 +87,9 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     followed = found;
     if (found !== undefined) return request.onOriginalConclusion?.(found.cause, found.subject, found.report);
     unshrunk = await recordedCause(request.stored, original, context.catalog);
-    if (unshrunk !== undefined) request.onOriginalConclusion?.(unshrunk, recordedRunText(original));
+    if (unshrunk === undefined) return;
+    if (tools.signal.aborted) unshrunk = withUnfollowedCaveat(unshrunk, original.record, original.prefix);
+    request.onOriginalConclusion?.(unshrunk, recordedRunText(original));
   };
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     const isExplained = request.stored.cause !== undefined && request.anomaly === undefined;
@@ -111,7 +115,9 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     // A conclusion from experiments that were cut short would replace one that is known.
     if ((followed !== undefined || hasCopies) && signal.aborted) return null;
     const shrunkNodeCount = shrunkNodeCountOf(shrinking.smallest.scenario, shrinking.original.scenario);
-    return new Investigation(request, session, { ...replay, shrunkNodeCount, tookMs, followed }, context);
+    const isUnfollowed = signal.aborted && replay.finding === undefined;
+    const timed = { ...replay, shrunkNodeCount, tookMs, followed, isUnfollowed };
+    return new Investigation(request, session, timed, context);
   };
   let early: ExplainedShrunk | undefined;
   const onInterim = async (shrinking: Shrinking, session: ShrinkSession): Promise<void> => {
@@ -245,7 +251,7 @@ class Investigation {
     const originalConclusion =
       followed && lostCopiesCause(followed.cause, own, faults, shrinking.smallest.scenario.nodes);
     const cause = {
-      ...own,
+      ...(replay.isUnfollowed ? withUnfollowedCaveat(own, replay, shrinking.smallest) : own),
       ...(originalConclusion && { originalConclusion }),
       summary: summaryLine(shrinking),
       ...(shrinking.cutoff && { laterSummary: summaryLine({ ...shrinking, cutoff: null }) }),

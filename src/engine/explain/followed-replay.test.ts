@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import { Catalog } from '../../catalog.ts';
 import { NOT_MEASURED } from '../../rca/explain.ts';
-import { withFinding } from './followed-replay.ts';
+import { withFinding, withUnfollowedCaveat } from './followed-replay.ts';
 import { explainedRunOf, observe } from './observed-replay.ts';
 import { causeOfReplay } from './replay-cause.ts';
 
@@ -34,6 +34,23 @@ it('says with how many nodes a followed failure needs no fault', async () => {
   expect(conclusion[0]).toMatch(/^The former leader/);
   expect(conclusion).toContain('With three nodes, the failure needs no fault.');
   expect(explainedRunOf(replay).shrunkNodeCount).toBe(3);
+});
+
+it('calls the cause of the decoded calls unconfirmed, if a failover might have replaced it', async () => {
+  const replay = await record(smallest);
+  const cause = {
+    conclusion: ['The cause.', 'The symptom.'],
+    diagnosis: { stage: 'sent', defect: 'missing' },
+  };
+  expect(withUnfollowedCaveat(cause, replay, smallest).conclusion).toEqual([
+    'The cause.',
+    expect.stringMatching(/^This cause is not confirmed: the leader changed/),
+    'The symptom.',
+  ]);
+  const withoutLeaders = { ...replay, lines: [], leaderships: undefined };
+  expect(withUnfollowedCaveat(cause, withoutLeaders, smallest)).toBe(cause);
+  const unknown = { conclusion: ['The symptom.'] };
+  expect(withUnfollowedCaveat(unknown, replay, smallest)).toBe(unknown);
 });
 
 it('tries three other values, and claims nothing if each changes the course of the run', async () => {

@@ -6,8 +6,15 @@ import { diagnose } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { SiteOf } from '../../rca/copies/clauses.ts';
 import { mayNeedCopies } from '../../rca/copies/conclusion.ts';
 import { followValue, leaderTermsOf, type Recorder, type Variant } from '../../rca/copies/follow-value.ts';
+import { suspectedWrites } from '../../rca/copies/suspects.ts';
+import type { Explained } from '../../views/explained.ts';
 import { type ObservedReplay, unshrunkRun } from './observed-replay.ts';
+import type { ReplayRecord } from './record-replay.ts';
 import { sourceLocator } from './source-frames.ts';
+
+const UNFOLLOWED_CAVEAT =
+  'This cause is not confirmed: the leader changed in this run, and the time did not suffice to find out ' +
+  'which nodes had the write.';
 
 export async function withFinding(
   replay: ObservedReplay,
@@ -18,9 +25,31 @@ export async function withFinding(
   const { anomaly, lines: logs } = replay;
   if (anomaly === undefined) return replay;
   const run = { ...replay, anomaly, logs, nodes: nodesOfScenario(reproduction.scenario) };
-  const mayHaveFailover = leaderTermsOf(run).length > 1;
-  if (!mayHaveFailover && !mayNeedCopies(diagnose({ ...run, unshrunk: unshrunkRun(replay) }))) return replay;
+  const needsCopies =
+    mayHaveFailover(replay, reproduction) ||
+    mayNeedCopies(diagnose({ ...run, unshrunk: unshrunkRun(replay) }));
+  if (!needsCopies) return replay;
   return { ...replay, finding: await followValue(reproduction, run, record, onDiverged) };
+}
+
+/**
+ * For a replay whose experiments were cut short. A finding about a failover would have replaced the cause that
+ * the decoded calls show.
+ */
+export function withUnfollowedCaveat<T extends Pick<Explained['cause'], 'conclusion' | 'diagnosis'>>(
+  cause: T,
+  replay: ReplayRecord,
+  reproduction: Reproduction,
+): T {
+  const isKnown = (cause.diagnosis?.stage ?? 'unknown') !== 'unknown';
+  if (!isKnown || !mayHaveFailover(replay, reproduction)) return cause;
+  if (suspectedWrites(replay.history, replay.anomaly!).length === 0) return cause;
+  // The last sentence must say what the clients saw.
+  return { ...cause, conclusion: cause.conclusion.toSpliced(-1, 0, UNFOLLOWED_CAVEAT) };
+}
+
+function mayHaveFailover(replay: ReplayRecord, { scenario }: Reproduction): boolean {
+  return leaderTermsOf({ ...replay, logs: replay.lines, nodes: nodesOfScenario(scenario) }).length > 1;
 }
 
 /** The innermost line is often in a callback or a helper, so its caller is cited too. */

@@ -38,6 +38,8 @@ export interface StartRequest {
 export interface OriginalTools extends Pick<ShrinkSession, 'tracker'> {
   readonly record: (run: Reproduction) => Promise<ReplayRecord | null>;
   readonly pairs: readonly FaultPair[];
+  /** Aborted once `record` has no time left. */
+  readonly signal: AbortSignal;
 }
 
 interface StartSetting extends Omit<ShrinkSession, 'original'> {
@@ -147,7 +149,7 @@ class StartCandidates {
     const affordable = basis.prefixes.filter(({ plan }) => plan.ops.length <= RECORDED_OPS_MAX);
     const made = await recordOriginal(isWhole ? stored : undefined, affordable, record);
     const recorded = made && { ...made, change: changeOf(made.prefix, basis, isWhole) };
-    if (recorded !== undefined) await onOriginal(recorded, { record, pairs, tracker });
+    if (recorded !== undefined) await onOriginal(recorded, { record, pairs, tracker, signal });
     tracker.smaller(sizeText(sizeOf(basis.run, pairs)));
     return { ...basis, recorded };
   }

@@ -67,7 +67,7 @@ export async function followValue(
   return undefined;
 }
 
-export function leaderTermsOf(run: FollowedRun): NodeSpan[] {
+export function leaderTermsOf(run: Omit<FollowedRun, 'anomaly' | 'actions'>): NodeSpan[] {
   return nodeSpansOf({ ...run, endMs: Infinity }).filter(({ kind }) => kind === 'leader');
 }
 
