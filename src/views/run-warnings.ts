@@ -26,10 +26,16 @@ export function warningsBesideSlowRecovery(result: RecoveryNotes & Warned): Warn
   return warningsIn({ ...result, warningDetails }).filter(({ code }) => code !== 'slow-recovery');
 }
 
+/** Set if two nodes of an invalid run claimed to lead at the same time, and both acknowledged updates. */
+export function rivalryOf(result: Warned): ReportedRivalry | undefined {
+  const found = result.warningDetails?.find(({ code }) => code === 'rival-leaders');
+  return found?.data as ReportedRivalry | undefined;
+}
+
 /** Set if the run ended with two leaders, so that a write that it seems to have lost may still survive. */
 export function openRivalryOf(result: Warned): ReportedRivalry | undefined {
-  const found = result.warningDetails?.find(({ code, data }) => code === 'rival-leaders' && data.isOpen);
-  return found?.data as ReportedRivalry | undefined;
+  const rivalry = rivalryOf(result);
+  return rivalry?.isOpen ? rivalry : undefined;
 }
 
 export function egressWarnings(egress: EgressEvidence | undefined): Warning[] {

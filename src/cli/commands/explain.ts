@@ -2,7 +2,7 @@
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
-import { unsettledText } from '../../core/failover/rivalry.ts';
+import { rivalryText, unsettledText } from '../../core/failover/rivalry.ts';
 import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { originalRunText } from '../../core/scenario.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
@@ -38,7 +38,7 @@ import { pipeLines } from '../../text/run.ts';
 import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../../text/shrink.ts';
 import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
-import { openRivalryOf } from '../../views/run-warnings.ts';
+import { openRivalryOf, rivalryOf } from '../../views/run-warnings.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
 import { closestRun, type SimulatorSearch } from '../../views/simulator-search.ts';
 import { symptomFirst } from '../../views/symptom-first.ts';
@@ -112,6 +112,7 @@ async function explainSimulated(
         ...paragraph(describesShrunkRun(soFar) ? beforeShrunk : []),
         ...conclusionLines(cause),
         ...((original ?? cause).extent === undefined ? originalExtentLines(request) : []),
+        ...((original?.copies ?? cause.copies) ? [] : rivalryLines(request)),
         ...(hasTimeLeft ? readyLines(report) : []),
       ]);
     },
@@ -140,6 +141,13 @@ function originalExtentLines({ stored, anomaly }: ShrinkRequest): string[] {
   return paragraph(
     extent === undefined ? [] : [`In ${originalRunText(stored.scenario)}: ${message}.`, extent],
   );
+}
+
+/** Until the copies of the write are known, two leaders are the best clue to its fate. */
+function rivalryLines({ stored }: ShrinkRequest): string[] {
+  const rivalry = rivalryOf(stored.result!);
+  if (rivalry === undefined) return [];
+  return paragraph([`In ${originalRunText(stored.scenario)}, ${rivalryText(rivalry)}.`]);
 }
 
 function closingLines(
