@@ -164,8 +164,8 @@ describe('a write that is gone', () => {
     expect(text.split('\n').slice(3, 7)).toEqual([
       'db-2 became the leader by T.',
       'db-1 had stopped leading by T.',
-      'db-1 dropped its copy of the write at T, after a message that db-2 had sent while it did not have the write.',
-      'db-1 had stored that copy in the file log, which was truncated at that moment.',
+      'db-1 dropped its copy of the write at T, after a message from db-2, which lacked the write.',
+      'db-1 had stored that copy at T in the file log, and dropped it when that file was truncated.',
     ]);
     // Polls that enclose the drop leave the node's role at that time open.
     const { finding } = replay;

@@ -164,13 +164,12 @@ export class Clauses {
     const term = this.#finding.leaders.stepDown(node, copy.written, at);
     const last = this.#promptOf(node, at);
     const isPrompted = last !== undefined && !isHeld(this.#trail.holding(last.from, last.sent));
-    const prompt = isPrompted
-      ? `, after a message that ${last.from} had sent while it did not have the write`
-      : '';
+    const prompt = isPrompted ? `, after a message from ${last.from}, which lacked the write` : '';
+    const stored = `${copy.isMapped ? 'by' : 'at'} ${this.#time(copy.written)} in the file ${copy.file.path}`;
     return [
       ...(term === undefined ? [] : [stepDownText(term)]),
       `${node} dropped its copy of the write at ${this.#time(at)}${prompt}`,
-      `${node} had stored that copy in the file ${copy.file.path}, which was ${DISCARDS[removal]} at that moment${this.#site(at)}`,
+      `${node} had stored that copy ${stored}, and dropped it when that file was ${DISCARDS[removal]}${this.#site(at)}`,
     ];
   }
 

@@ -160,7 +160,9 @@ it('says that a restarted node did not read the file with the write', () => {
 });
 
 it('says that no node stored an acknowledged write', () => {
-  expect(explained('clock', true).text).toMatch(/never made its usual call, one like `write rows`/);
+  expect(explained('clock', true).text).toMatch(
+    /never made the call that other such requests led to, one like `write rows`/,
+  );
 });
 
 it('marks the steps that touch the data if the cause is not known', () => {

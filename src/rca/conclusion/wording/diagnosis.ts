@@ -403,7 +403,7 @@ function omitted(omission: Omission): string {
     case 'call':
       return omission.basis === 'before'
         ? `made a call like ${quoted(omission)} again`
-        : `made its usual call, one like ${quoted(omission)}`;
+        : `made the call that other such requests led to, one like ${quoted(omission)}`;
   }
 }
 
