@@ -18,6 +18,11 @@ export function duration(ms: number): string {
   return `${grouped(Math.floor(seconds / MINUTE_S))} min ${rest} s`;
 }
 
+/** A time within a run, such as `0.546 s`, with the precision that witnesses and steps have. */
+export function moment(atMs: number): string {
+  return `${(atMs / 1000).toFixed(3)} s`;
+}
+
 /** `1 key`, `41 keys`. */
 export function counted(count: number, noun: string, plural = `${noun}s`): string {
   return `${count} ${count === 1 ? noun : plural}`;

@@ -20,6 +20,7 @@ import { undecodedLinkWarnings } from './undecoded-links.ts';
 const WITHHELD_RATIO_MAX = 1 / 3;
 /** An ordinary restart can take a third of a short run. */
 const HEAL_WAIT_MS_MAX = 10_000;
+/** The recovery period that a run with two leaders at its end advises, so that one of them can step down. */
 const LONGER_RECOVERY = { factor: 3, secondsMin: 30 };
 
 type WarnedRun = Omit<RunRecord, 'evidence'> & Partial<RunRecord>;

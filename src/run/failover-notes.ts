@@ -11,6 +11,7 @@ import { DEPOSING_KINDS, HOLD_S_MAX } from './held-fault.ts';
 import { reproduceCommand } from './reproduce.ts';
 import type { RunRecord } from './verdict.ts';
 
+/** The advised delay before the load, in which the nodes can discover each other. */
 const DISCOVERY_S = 30;
 
 export interface RunFailovers extends FailoverNotes {

@@ -39,7 +39,7 @@ export class LeadershipLog {
   readonly #periods: LeaderPeriod[] = [];
   /** The index of the open period, by group and node. */
   readonly #open = new Map<string, number>();
-  /** The same keys, for the servers whose last known role is that of a leader. */
+  /** The group and node of each server whose last known role is that of a leader. */
   readonly #undemoted = new Set<string>();
 
   add({ node, timeNs, leads, isDemoted, unseenMs, group = '' }: RoleChange): void {

@@ -2,10 +2,12 @@
  * Finds the periods in which two nodes claimed to lead, and both acknowledged updates. A claim alone shows
  * little, because an isolated leader of a correct system keeps its role for a while, but commits nothing.
  */
+
 import type { History } from '../history/history.ts';
 import { recipientOf } from '../history/recipient.ts';
 import type { NodeId } from '../node.ts';
 import { NS_PER_MS } from '../time.ts';
+import { moment } from '../wording.ts';
 import { isAcknowledgedUpdate } from './failovers.ts';
 import type { LeaderPeriod } from './leadership.ts';
 
@@ -61,7 +63,7 @@ function claimedUntilMs({ lastSeenMs, untilMs }: Claim): number {
 }
 
 export function rivalryText({ nodes, updateCounts, fromMs, untilMs }: Rivalry): string {
-  const [from, until] = [fromMs, untilMs].map((ms) => `${(ms / 1000).toFixed(3)} s`);
+  const [from, until] = [fromMs, untilMs].map(moment);
   return (
     `the nodes ${nodes.join(' and ')} both claimed to lead, at least from ${from} to ${until}, and both ` +
     `acknowledged updates in that time (${updateCounts[0]} on ${nodes[0]}, ${updateCounts[1]} on ${nodes[1]})`

@@ -92,6 +92,8 @@ export class Clauses {
   readonly #history: History;
   readonly #faults: readonly FaultRecord[];
   readonly #siteOf: SiteOf;
+  /** The terms whose end a clause has already stated. */
+  readonly #endedTerms = new Set<NodeSpan>();
 
   constructor(finding: Finding, faults: readonly FaultRecord[], siteOf: SiteOf) {
     this.#finding = finding;
@@ -159,6 +161,13 @@ export class Clauses {
     );
   }
 
+  /** Empty if there is no term, or if an earlier clause has stated its end. */
+  stepDown(term: NodeSpan | undefined): string[] {
+    if (term === undefined || this.#endedTerms.has(term)) return [];
+    this.#endedTerms.add(term);
+    return [stepDownText(term)];
+  }
+
   /** The program itself has removed the value from its last file. */
   #discard(node: string, { at, copy, removal }: Discard): string[] {
     const term = this.#finding.leaders.stepDown(node, copy.written, at);
@@ -167,7 +176,7 @@ export class Clauses {
     const prompt = isPrompted ? `, after a message from ${last.from}, which lacked the write` : '';
     const stored = `${copy.isMapped ? 'by' : 'at'} ${this.#time(copy.written)} in the file ${copy.file.path}`;
     return [
-      ...(term === undefined ? [] : [stepDownText(term)]),
+      ...this.stepDown(term),
       `${node} dropped its copy of the write at ${this.#time(at)}${prompt}`,
       `${node} had stored that copy ${stored}, and dropped it when that file was ${DISCARDS[removal]}${this.#site(at)}`,
     ];
@@ -326,7 +335,7 @@ export class Clauses {
     const { node, fromMs, isObserved } = term;
     const { leaders } = this.#finding;
     const { differences } = this.#trail;
-    const previous = leaders.terms.findLast((each) => each.node === node && each.fromMs < fromMs)!;
+    const previous = leaders.previousOf(term)!;
     const downtime = this.#trail
       .downtimesOf(node)
       .findLast(

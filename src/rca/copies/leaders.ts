@@ -43,6 +43,11 @@ export class Leaders {
     return (term.lastSeenMs ?? term.untilMs) <= differences.msAt(until) ? term : undefined;
   }
 
+  /** The same node's term before this one. */
+  previousOf({ node, fromMs }: NodeSpan): NodeSpan | undefined {
+    return this.terms.findLast((term) => term.node === node && term.fromMs < fromMs);
+  }
+
   /** The last term of another node that had begun before this one, and was seen to last beyond its start. */
   rivalOf({ node, fromMs }: NodeSpan): NodeSpan | undefined {
     return this.terms.findLast(
@@ -55,7 +60,7 @@ export class Leaders {
    * its old configuration. The node has then not succeeded its rival, although its term began later.
    */
   isComeback(term: NodeSpan, rival: NodeSpan): boolean {
-    const previous = this.terms.findLast(({ node, fromMs }) => node === term.node && fromMs < term.fromMs);
+    const previous = this.previousOf(term);
     if (!term.isResumed || previous === undefined || rival.untilMs <= term.fromMs) return false;
     return previous.fromMs < rival.fromMs || this.isComeback(previous, rival);
   }

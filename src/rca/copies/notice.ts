@@ -14,6 +14,8 @@ import type { Transfer } from './transfers.ts';
 /** The last one that another node sent between the write's request and its acknowledgement. */
 export function noticeTo(node: string, { trail, suspect, exposure }: Evidence): Transfer | undefined {
   if (exposure.op !== suspect.op || trail.carriers.some(({ to }) => to === node)) return undefined;
+  const native = nativeNodesOf(trail.differences.actions);
+  const invoked = trail.differences.invokedAt(suspect.op);
   return trail.transfers
     .filter(
       ({ from, to, sent }) =>
@@ -23,19 +25,15 @@ export function noticeTo(node: string, { trail, suspect, exposure }: Evidence): 
         sent < exposure.response.sent &&
         trail.differences.actions[sent]!.operation === suspect.op,
     )
-    .findLast((each) => !mayAnswerRecipient(each, trail, trail.differences.invokedAt(suspect.op)));
+    .findLast((each) => !native.has(each.from) || !mayAnswerRecipient(each, trail, invoked));
 }
 
 /**
  * The recording attributes what a native thread sends to the request that it has read last. An event loop
  * reads several requests before it answers them, so the message may answer one that its recipient has sent.
  */
-function mayAnswerRecipient(
-  { from, to, channel, opener, sent }: Transfer,
-  trail: Trail,
-  since: number,
-): boolean {
-  if (opener !== to || !nativeNodesOf(trail.differences.actions).has(from)) return false;
+function mayAnswerRecipient({ to, channel, opener, sent }: Transfer, trail: Trail, since: number): boolean {
+  if (opener !== to) return false;
   return trail.transfers.some(
     (each) => each.channel === channel && each.from === to && each.received > since && each.received < sent,
   );

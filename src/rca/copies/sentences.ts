@@ -2,7 +2,6 @@
 import { rivalriesOf, rivalryText } from '../../core/failover/rivalry.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
-import { stepDownText } from '../conclusion/wording/clauses.ts';
 import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
 import type { Finding, KnownFinding } from './finding.ts';
@@ -24,8 +23,9 @@ export function findingSentences(
   faults: readonly FaultRecord[],
   siteOf: SiteOf,
 ): string[] {
-  const story = clausesOf(finding, new Clauses(finding, faults, siteOf));
-  return [[headlineOf(finding)], ...story, unseenDiscards(finding, story.flat()), rivalryClause(finding)]
+  const say = new Clauses(finding, faults, siteOf);
+  const story = clausesOf(finding, say);
+  return [[headlineOf(finding)], ...story, unseenDiscards(finding, say), rivalryClause(finding)]
     .filter((clauses) => clauses.length > 0)
     .flatMap((clauses) => (clauses.join('; ').length > SENTENCE_CHARS_MAX ? clauses : clauses.join('; ')))
     .map((text) => sentence(text, finding.trail.nodes));
@@ -88,14 +88,15 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
   const lost = (finding.kind === 'stale' || finding.kind === 'unreplicated' ? path!.sources! : trail.nodes)
     .map((node) => [node, trail.holding(node, at)] as const)
     .filter((entry): entry is [string, Loss] => isLoss(entry[1]));
-  const losses = say.losses(lost);
+  // `say` states a step-down only once, so it must not word a loss that the sentences then omit.
+  const losses = (): string[] => say.losses(lost);
   const spread = [say.exposure() + say.spread(lost.some(([, loss]) => isByCrash(loss)))];
   const election = recentElection(finding);
   const elected = election === undefined ? [] : [say.election(election)];
   const missed = [...elected, ...say.read(election)];
   switch (finding.kind) {
     case 'lost':
-      return [spread, [...losses, ...neverReceived(finding)]];
+      return [spread, [...losses(), ...neverReceived(finding)]];
     case 'failover': {
       const leader = finding.election;
       const read = path?.sources?.includes(leader.node) ? say.read(leader) : [];
@@ -114,7 +115,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     }
     case 'former-leader-write': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} had not stepped down`;
-      return [spread, [rivalry, ...say.state(finding.election.node), ...losses]];
+      return [spread, [rivalry, ...say.state(finding.election.node), ...losses()]];
     }
     case 'former-leader-read': {
       const rivalry = `${say.election(finding.election)}, but ${finding.node} did not step down`;
@@ -132,12 +133,13 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
       const { election: term, successor, lacking } = finding;
       const since = trail.differences.momentAt(term.fromMs);
       const ended = [term, successor].flatMap(({ node }) => finding.leaders.stepDown(node, since, at) ?? []);
-      const stepDowns = ended.map(stepDownText).filter((clause) => !losses.includes(clause));
+      const drops = losses();
+      const stepDowns = ended.flatMap((each) => say.stepDown(each));
       const isFirst = trail.differences.msAt(finding.exposure.response.sent) < term.fromMs;
       const write = [spread, say.state(lacking)];
       return [
         ...write.toSpliced(isFirst ? 1 : 0, 0, [say.comeback(term)]),
-        [...stepDowns, ...losses],
+        [...stepDowns, ...drops],
         say.read(),
       ];
     }
@@ -145,7 +147,7 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
     case 'stale': {
       const states = path!.sources!.flatMap((node) => say.state(node));
       const kept = finding.kind === 'forgotten' ? stillHeld(finding) : [];
-      return [spread, [...states, ...losses, ...kept], missed];
+      return [spread, [...states, ...losses(), ...kept], missed];
     }
     case 'unreplicated':
       return [
@@ -208,14 +210,14 @@ function clausesOf(finding: KnownFinding, say: Clauses): string[][] {
 }
 
 /** A former leader that rejoins as a follower often drops its own writes, but only a file would show that. */
-function unseenDiscards(finding: KnownFinding, stated: readonly string[]): string[] {
+function unseenDiscards(finding: KnownFinding, say: Clauses): string[] {
   if (!('election' in finding)) return [];
   const { trail, leaders, exposure, at } = finding;
   const { from: node, sent } = exposure.response;
   const term = leaders.stepDown(node, sent, at);
   if (term === undefined || trail.holding(node, at).state !== 'memory') return [];
   const doubt = `${node} had the write only in memory, and may have discarded it as a follower; see its log from then on`;
-  return stated.includes(stepDownText(term)) ? [doubt] : [stepDownText(term), doubt];
+  return [...say.stepDown(term), doubt];
 }
 
 /** A conclusion follows one write, but a change of leader that has lost it may have lost many more. */

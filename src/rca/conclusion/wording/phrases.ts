@@ -1,9 +1,9 @@
 /** Times, amounts, lists and operations as a conclusion writes them. */
 import { CLIENTS } from '../../../core/cluster.ts';
 import type { History } from '../../../core/history/history.ts';
-import { counted, listed } from '../../../core/wording.ts';
+import { counted, listed, moment } from '../../../core/wording.ts';
 
-export { counted, listed };
+export { counted, listed, moment };
 
 const NUMBERS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 const NODES_LISTED_MAX = 4;
@@ -17,11 +17,6 @@ const UNITS = [
   [120_000, 60_000, 'min'],
   [1000, 1000, 's'],
 ] as const;
-
-/** `0.546 s`, with the precision that witnesses and steps have. */
-export function moment(atMs: number): string {
-  return `${(atMs / 1000).toFixed(3)} s`;
-}
 
 /** `0.4 ms`, `250 ms`, `4 s`, `2.5 min` */
 export function duration(ms: number): string {
