@@ -47,6 +47,11 @@ it('renames only the step of a transaction that is on the key', () => {
   expect(renamed([['txn', null, steps(5)]], 0)).toEqual([steps(6)]);
 });
 
+it('finds an unused element in a set of any size', () => {
+  const entries = Array.from({ length: 2500 }, (_, i) => ['add', 0, i]);
+  expect(renamed(entries, 364, { isId: true })[364]).toBe(2500);
+});
+
 it.each([
   [9, 8],
   [127, 126],

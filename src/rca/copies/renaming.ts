@@ -6,7 +6,8 @@ import { hasSameContent } from './same-content.ts';
 
 /** Varints, MessagePack, CBOR and pickles need one more byte from these integers on. */
 const SIZE_STEPS = [24, 64, 128, 256, 8192, 16_384, 32_768, 65_536, 2 ** 21, 2 ** 28, 2 ** 31];
-const DISTANCE_MAX = 2000;
+/** The search for unused values goes this far, and further by the number of used ones. */
+const DISTANCE_MIN = 2000;
 
 export interface RenamedPlan {
   readonly plan: Plan;
@@ -95,7 +96,7 @@ export class Renaming {
 
 /** Unused values, nearest first. Those whose common encodings have the same size come before the others. */
 function* unusedLike(value: Leaf, used: ReadonlySet<Leaf>): Generator<Leaf> {
-  const neighbours = Array.from({ length: DISTANCE_MAX }, (_, i) => [i + 1, -i - 1])
+  const neighbours = Array.from({ length: DISTANCE_MIN + used.size }, (_, i) => [i + 1, -i - 1])
     .flat()
     .flatMap((step) => shifted(value, step) ?? [])
     .filter((each) => !used.has(each));
