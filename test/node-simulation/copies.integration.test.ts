@@ -201,6 +201,17 @@ describe('a write that is gone', () => {
     expect(text).not.toContain('both acknowledged');
   });
 
+  it('is not blamed on a former leader because a replica had claimed to lead while it started', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
+    const { replay, smallest, record } = await explained('failover', ops);
+    const [first, ...later] = replay.leaderships;
+    const [fromMs, untilMs] = [first.fromMs + 1, first.fromMs + 2];
+    const leaderships = [first, { node: 'db-3', fromMs, untilMs, isDemoted: true }, ...later];
+    const recordWithClaim = async (each) => ({ ...(await record(each)), leaderships });
+    const { finding } = await withFinding({ ...replay, leaderships }, smallest, recordWithClaim);
+    expect(finding).toMatchObject({ kind: 'failover', election: { node: 'db-2' } });
+  });
+
   it('was one of several that a former leader accepted beside its successor', async () => {
     const adds = [op(3, 0, 'add', 4711), op(3.1, 0, 'add', 4722), op(3.2, 1, 'add', 4733)];
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), ...adds, op(4, 1, 'read')];

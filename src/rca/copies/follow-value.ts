@@ -67,8 +67,15 @@ export async function followValue(
   return undefined;
 }
 
+/**
+ * A term that had ended before the first operation or fault concerns no write. For example, a replica may
+ * claim to lead while it starts, until it has read whom it follows.
+ */
 export function leaderTermsOf(run: Omit<FollowedRun, 'anomaly' | 'actions'>): NodeSpan[] {
-  return nodeSpansOf({ ...run, endMs: Infinity }).filter(({ kind }) => kind === 'leader');
+  const startMs = run.history.length === 0 ? 0 : run.history.timeNsAt(0) / 1e6;
+  return nodeSpansOf({ ...run, endMs: Infinity }).filter(
+    ({ kind, untilMs }) => kind === 'leader' && untilMs >= startMs,
+  );
 }
 
 class Experiments {
