@@ -104,6 +104,12 @@ export class Differences {
     return changes;
   }
 
+  /** The action's data in both runs, with one character for each byte. */
+  textsAt(at: number): [own: string, other: string] {
+    const [own, other] = this.#dataAt(at);
+    return [Buffer.from(own).toString('latin1'), Buffer.from(other).toString('latin1')];
+  }
+
   #dataAt(at: number): [own: Uint8Array, other: Uint8Array] {
     const dataOf = (action: ProgramAction | undefined) => (action as { readonly data: Uint8Array }).data;
     return [dataOf(this.actions[at]), dataOf(this.#other.actions[at])];

@@ -19,6 +19,7 @@ import { noticeTo } from './notice.ts';
 import type { Leaf, Payload } from './payload.ts';
 import { observedPath, pathOfRequest, pathOfResult, type ReadPath } from './read-path.ts';
 import { type RenamedPlan, Renaming } from './renaming.ts';
+import { statisticsOf } from './statistics.ts';
 import { returnedWrite, type Suspect, suspectedWrites } from './suspects.ts';
 import { Trail } from './trail.ts';
 import { NEVER, type Transfer, transfersOf } from './transfers.ts';
@@ -36,6 +37,13 @@ export interface Variant {
   readonly reproduction: Reproduction;
   readonly write: Payload;
   readonly value: Leaf;
+}
+
+interface ReplayOptions {
+  /** The renamed value, if it identifies its write. A total of other values may be their only copy. */
+  readonly id?: Leaf | undefined;
+  /** Adds operations to each plan. */
+  readonly complete?: (plan: Plan) => Plan;
 }
 
 /** A value that selects a partition or a place in a sorted list changes the course of the run. */
@@ -103,7 +111,10 @@ class Experiments {
 
   /** Another name is tried only if the runs have parted ways before the observer completed. */
   async follow(suspect: Suspect): Promise<Evidence | undefined> {
-    for await (const [trail, , renamed] of this.#replays(this.#renaming.ofValue(suspect, suspect.isId))) {
+    const plans = this.#renaming.ofValue(suspect, suspect.isId);
+    for await (const [trail, , renamed] of this.#replays(plans, {
+      id: suspect.isId ? suspect.value : undefined,
+    })) {
       const evidence = evidenceOf(suspect, trail);
       this.hasDiverged = trail.differences.end <= lastMomentOf(trail, suspect.observer);
       if (evidence !== undefined || !this.hasDiverged) return evidence;
@@ -149,7 +160,7 @@ class Experiments {
     const extended = (each: Plan): Plan =>
       isRead ? withLaterRead(each, history, observer!, scenario.concurrency) : each;
     const plans = returned ? this.#renaming.ofValue(returned, false) : ofRequest;
-    for await (const [other, replay] of this.#replays(plans, extended)) {
+    for await (const [other, replay] of this.#replays(plans, { complete: extended })) {
       if (other.differences.end <= path.response.sent) continue;
       this.leaderships = replay.leaderships;
       const found = returned ? pathOfResult(path, returned.op, other) : pathOfRequest(path, other);
@@ -164,10 +175,11 @@ class Experiments {
    */
   async *#replays(
     plans: Iterable<RenamedPlan>,
-    complete: (plan: Plan) => Plan = (plan) => plan,
+    { id, complete = (plan) => plan }: ReplayOptions,
   ): AsyncGenerator<readonly [Trail, Replay, RenamedPlan]> {
     const { nodes } = this.#run;
     let [names, baseline]: [number, Replay | undefined] = [0, undefined];
+    let ownId = id;
     for (const renamed of plans) {
       const { plan, isResized } = renamed;
       if (names++ === NAMES_MAX || this.#replaysLeft-- <= 0) return;
@@ -176,8 +188,13 @@ class Experiments {
         this.#replaysLeft = 0;
         return;
       }
-      const trail = new Trail(new Differences(this.#run, replay, baseline), this.#transfers, nodes);
-      if (isResized && baseline === undefined && trail.isResized) baseline = replay;
+      const differences = new Differences(this.#run, replay, baseline);
+      const statistics =
+        id === undefined
+          ? undefined
+          : statisticsOf(differences, this.#transfers, nodes, [String(ownId), String(renamed.value)]);
+      const trail = new Trail(differences, this.#transfers, nodes, statistics);
+      if (isResized && baseline === undefined && trail.isResized) [baseline, ownId] = [replay, renamed.value];
       else yield [trail, replay, renamed];
     }
   }

@@ -43,11 +43,19 @@ export class Trail {
   readonly #files = new Map<string, StoredCopies>();
   readonly #downtimes = new Map<string, Downtime[]>();
 
-  constructor(differences: Differences, transfers: readonly Transfer[], nodes: readonly string[]) {
+  /** The messages that were sent at the moments in `statistics` depend on the value, but do not have it. */
+  constructor(
+    differences: Differences,
+    transfers: readonly Transfer[],
+    nodes: readonly string[],
+    statistics: ReadonlySet<number> = new Set(),
+  ) {
     this.differences = differences;
     this.nodes = nodes;
     this.transfers = transfers;
-    this.carriers = transfers.filter(({ from, to, sent }) => from !== to && differences.differsAt(sent));
+    this.carriers = transfers.filter(
+      ({ from, to, sent }) => from !== to && differences.differsAt(sent) && !statistics.has(sent),
+    );
     for (const node of nodes) {
       this.#memory.set(node, []);
       this.#files.set(node, new StoredCopies(differences));
@@ -60,7 +68,7 @@ export class Trail {
       left.some((each) => each.to === from && each.channel === channel),
     );
     const receipts = new Set(this.carriers.flatMap((each) => (left.includes(each) ? [] : each.received)));
-    const ignored = new Set(dismissals.map(({ sent }) => sent));
+    const ignored = new Set(dismissals.map(({ sent }) => sent)).union(statistics);
     for (let at = 0; at < differences.end; at++)
       if (this.#files.has(differences.actions[at]!.node) && !ignored.has(at)) this.#add(at, receipts.has(at));
   }
