@@ -183,6 +183,17 @@ describe('a write that is gone', () => {
     expect(text).toContain('db-1 had stopped leading by T; db-1 had the write only in memory, and may have');
   });
 
+  it.each([
+    [[op(5, 0, 'read')], 'no later than in a kill at T, and its reads had lacked the write since T'],
+    [[op(2.5, 0, 'read')], 'in a kill at T, when it was only in memory'],
+  ])('may have been dropped from memory before a kill, if a read shows that: %#', async (reads, loss) => {
+    const [heal, kill] = [fault(3, 'stop-partition', ['db-1']), fault(6, 'kill', ['db-1'])];
+    const early = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'add', 4711), heal, ...reads];
+    const ops = [...early, kill, op(8, 1, 'read')].sort((a, b) => a.timeNs - b.timeNs);
+    const { text } = await explained('failover,unreplicated,resyncs,no-disk', ops, { workload: 'set' });
+    expect(text).toContain(`db-1 lost it ${loss}`);
+  });
+
   it('is not blamed on the leader of another shard, although the source of the read is not known', async () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
     const { finding } = (await explained('failover,unreplicated', ops)).replay;

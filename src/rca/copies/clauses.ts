@@ -17,6 +17,7 @@ import {
   operationText,
   valueText,
 } from '../conclusion/wording/phrases.ts';
+import { earlierMiss } from './earlier-miss.ts';
 import type { Finding } from './finding.ts';
 import { noticeTo, sentText } from './notice.ts';
 import type { Payload } from './payload.ts';
@@ -63,8 +64,8 @@ export function writeText(history: History, { op, key, value }: Payload): string
 }
 
 /** Such as `lost it in a power failure`. */
-export function lossText(loss: Loss, it: string = 'it'): string {
-  if (loss.state === 'lost') return `lost ${it} in ${ENDS[loss.end]}`;
+export function lossText(loss: Loss, it: string = 'it', mayBeEarlier = false): string {
+  if (loss.state === 'lost') return `lost ${it} ${mayBeEarlier ? 'no later than ' : ''}in ${ENDS[loss.end]}`;
   if (loss.removal === 'wipe') return `lost ${it} when a fault erased the disk`;
   const discard = DISCARDS[loss.removal];
   return discard ? `dropped its copy (file ${discard})` : `lost ${it} in ${ENDS.power}`;
@@ -151,7 +152,12 @@ export class Clauses {
       }
       // After a sentence about an election, "it" would seem to mean the leadership.
       const it = 'election' in this.#finding ? 'the write' : 'it';
-      const text = `${lossText(loss, it)} at ${this.#time(loss.at)}${lossDetail(loss)}`;
+      const miss = earlierMiss(this.#finding, node, loss);
+      const detail =
+        miss === undefined
+          ? lossDetail(loss)
+          : `, and its reads had lacked the write since ${this.#time(miss)}; its log may show why`;
+      const text = `${lossText(loss, it, miss !== undefined)} at ${this.#time(loss.at)}${detail}`;
       groups.set(text, [...(groups.get(text) ?? []), node]);
     }
     return [...groups].flatMap(([how, nodes]) =>
@@ -172,8 +178,10 @@ export class Clauses {
   #discard(node: string, { at, copy, removal }: Discard): string[] {
     const term = this.#finding.leaders.stepDown(node, copy.written, at);
     const last = this.#promptOf(node, at);
-    const isPrompted = last !== undefined && !isHeld(this.#trail.holding(last.from, last.sent));
-    const prompt = isPrompted ? `, after a message from ${last.from}, which lacked the write` : '';
+    const sender = last && this.#trail.holding(last.from, last.sent);
+    const lacked = sender && isLoss(sender) ? 'no longer had' : 'lacked';
+    const prompt =
+      sender && !isHeld(sender) ? `, after a message from ${last.from}, which ${lacked} the write` : '';
     const stored = `${copy.isMapped ? 'by' : 'at'} ${this.#time(copy.written)} in the file ${copy.file.path}`;
     return [
       ...this.stepDown(term),

@@ -13,6 +13,7 @@ import type { NodeSpan } from '../../views/node-spans.ts';
 import { faultNoun } from '../conclusion/wording/faults.ts';
 import { valueText } from '../conclusion/wording/phrases.ts';
 import { lossText, writeText } from './clauses.ts';
+import { earlierMiss } from './earlier-miss.ts';
 import type { Finding } from './finding.ts';
 import { isHeld, isLoss, type Trail } from './trail.ts';
 import { NEVER, type Transfer } from './transfers.ts';
@@ -140,7 +141,8 @@ function transfersOf(finding: Finding, until: number): CopyTransfer[] {
   }));
 }
 
-function marksOf({ trail, suspect, exposure, path, at }: Finding): CopyMark[] {
+function marksOf(finding: Finding): CopyMark[] {
+  const { trail, suspect, exposure, path, at } = finding;
   const { differences } = trail;
   const { history } = differences;
   const mark = (kind: CopyMark['kind'], { from, sent }: Transfer, text: string): CopyMark => ({
@@ -152,9 +154,9 @@ function marksOf({ trail, suspect, exposure, path, at }: Finding): CopyMark[] {
   const own = history.outcomeOf(suspect.op) === 'ok' ? 'acknowledged' : 'rejected';
   const losses = trail.nodes.flatMap((node): CopyMark[] => {
     const loss = trail.holding(node, at);
-    return isLoss(loss)
-      ? [{ kind: 'lost', node, atMs: differences.msAt(loss.at), text: lossText(loss) }]
-      : [];
+    if (!isLoss(loss)) return [];
+    const text = lossText(loss, 'it', earlierMiss(finding, node, loss) !== undefined);
+    return [{ kind: 'lost', node, atMs: differences.msAt(loss.at), text }];
   });
   const first =
     exposure.op === suspect.op
