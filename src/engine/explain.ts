@@ -175,9 +175,13 @@ class Investigation {
     if (neededMs > budget.leftMs) {
       const repeatedMs = this.#request.budgetMs - budget.leftMs - (session.cachedMs ?? 0);
       const budgetS = Math.ceil((repeatedMs + neededMs / (1 - SHARES.baseline)) / 1000);
+      const need =
+        budgetS * 1000 > this.#request.budgetMs
+          ? `needs at least --budget ${budgetS}s`
+          : 'then has enough time';
       // Only a minimal run is reused as it is. Nothing shows how long further shrinking would take.
       const advice = shrinking.isMinimal
-        ? `a second "explain" reuses the shrunk run, and needs at least --budget ${budgetS}s for them`
+        ? `a second "explain" reuses the shrunk run, and ${need} for them`
         : 'they get faster once shrinking has finished';
       this.#context.observer.note(
         'skipping the optional experiments that show what the failure depends on, because their ' +
