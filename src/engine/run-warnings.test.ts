@@ -62,6 +62,33 @@ it.each([
   },
 );
 
+it.each([
+  [false, 'fail', ['n2 counted as a leader from 1.000 s, but refused all 12 updates with "not-leader"']],
+  [false, 'ok', []],
+  [true, 'fail', []],
+])(
+  'doubts a leader that refuses every update, if valid is %s and the last ends with %s',
+  (valid, last, starts) => {
+    const add = (ms, type) => [
+      { process: 0, type: 'invoke', f: 'add', node: 'n2', timeNs: ms * 1e6 },
+      {
+        process: 0,
+        type,
+        f: 'add',
+        node: 'n2',
+        timeNs: (ms + 1) * 1e6,
+        ...(type === 'fail' && { error: 'not-leader' }),
+      },
+    ];
+    const refusals = Array.from({ length: 11 }, (_, i) => add(1100 + 10 * i, 'fail'));
+    const history = History.of([add(900, 'fail'), ...refusals, add(1500, last)].flat());
+    const evidence = { leaderships: [{ node: 'n2', fromMs: 1000, untilMs: null }] };
+    const run = { scenario: { nemeses: [] }, history, faults: [], results: [], evidence };
+    const messages = messagesOf(valid, run).filter((message) => message.includes('leader'));
+    expect(messages.map((message) => message.split(';')[0])).toEqual(starts);
+  },
+);
+
 describe('two nodes that claim to lead', () => {
   const add = (node, ms, type = 'ok') =>
     ['invoke', type].map((each, i) => ({ process: 0, type: each, f: 'add', node, timeNs: (ms + i) * 1e6 }));

@@ -1,5 +1,6 @@
 /** The warnings of one run: from its evidence, from its checkers, and about its faults. */
 
+import { refutedClaimOf } from '../core/failover/refuted-claim.ts';
 import { rivalriesOf } from '../core/failover/rivalry.ts';
 import { isFaultOfKind } from '../core/faults/fault-kind.ts';
 import { type FaultRecord, startupMs } from '../core/faults/fault-record.ts';
@@ -45,10 +46,15 @@ function commonWarnings(valid: Verdict, run: WarnedRun, judgesSchedule: boolean)
     ...undecodedLinkWarnings(valid, run),
     ...[...new Set([...notes, ...recordNotes])].map((subject) => warning('resource-note', { subject })),
     ...checkerWarnings(valid, run.results),
-    ...(valid === false ? rivalLeaderWarnings(run) : []),
+    ...(valid === false ? [...refutedLeaderWarnings(run), ...rivalLeaderWarnings(run)] : []),
     ...withheldFaultWarnings(valid, run),
     ...(judgesSchedule && run.history.length > 0 ? scheduleWarnings(valid, run) : []),
   ];
+}
+
+function refutedLeaderWarnings({ history, evidence }: WarnedRun): Warning[] {
+  const claim = refutedClaimOf(evidence?.leaderships ?? [], history);
+  return claim === undefined ? [] : [warning('refuted-leader', claim)];
 }
 
 /** A cluster that has several leaders before its first fault has shards, and those leaders are no rivals. */

@@ -6,6 +6,7 @@ import { rivalryText, unsettledText } from '../../core/failover/rivalry.ts';
 import { type Failure, isSameType } from '../../core/reproduction.ts';
 import { originalRunText } from '../../core/scenario.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { warningsIn } from '../../core/warnings/warning.ts';
 import { withdrawalOf } from '../../engine/explain/original-cause.ts';
 import { causeOfStored, precedesFaults } from '../../engine/explain/original-run.ts';
 import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/explain/real-run.ts';
@@ -72,6 +73,9 @@ const NO_SEARCH: SimulatorSearch = {
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
   const request = withStartupSpent(shrinkRequestOf(options, 'explain', session.terminal), session);
+  // The conclusion names the leaders that the target has declared.
+  for (const { code, message } of warningsIn(request.stored.result ?? {}))
+    if (code === 'refuted-leader') session.terminal.print(paragraph([`Warning: ${message}`]));
   const rivalry = openRivalryOf(request.stored.result ?? {});
   if (rivalry !== undefined) session.terminal.print(paragraph([`Warning: ${unsettledText(rivalry)}`]));
   if (!(await isDeterministic(request.stored, contextOf(session))))

@@ -2,7 +2,6 @@
  * Finds the periods in which two nodes claimed to lead, and both acknowledged updates. A claim alone shows
  * little, because an isolated leader of a correct system keeps its role for a while, but commits nothing.
  */
-
 import type { History } from '../history/history.ts';
 import { recipientOf } from '../history/recipient.ts';
 import type { NodeId } from '../node.ts';
@@ -11,7 +10,7 @@ import { moment } from '../wording.ts';
 import { isAcknowledgedUpdate } from './failovers.ts';
 import type { LeaderPeriod } from './leadership.ts';
 
-type Claim = Omit<LeaderPeriod, 'group'> & { readonly group?: string | undefined };
+export type Claim = Omit<LeaderPeriod, 'group'> & { readonly group?: string | undefined };
 
 export interface Rivalry {
   /** The node with the earlier claim comes first. */
@@ -58,7 +57,7 @@ function rivalryOf(earlier: Claim, later: Claim, history: History): Rivalry | un
 }
 
 /** After the last poll that saw its claim, a node may have followed, and passed its updates on. */
-function claimedUntilMs({ lastSeenMs, untilMs }: Claim): number {
+export function claimedUntilMs({ lastSeenMs, untilMs }: Claim): number {
   return Math.min(lastSeenMs ?? Infinity, untilMs ?? Infinity);
 }
 

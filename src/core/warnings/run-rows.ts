@@ -1,5 +1,6 @@
 /** The warnings about one run: what it has touched, and what its faults have left untested. */
 
+import { type RefutedClaim, refutedClaimText } from '../failover/refuted-claim.ts';
 import { type ReportedRivalry, rivalryText, unsettledText } from '../failover/rivalry.ts';
 import { type UntestedFailover, untestedFailoverText } from '../failover/summary.ts';
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
@@ -62,6 +63,7 @@ export const RUN_WARNINGS = {
     accompaniesFailure: true,
     text: (bound: About & UntestedBound) => untestedBoundText(bound),
   },
+  'refuted-leader': { accompaniesFailure: true, text: (data: RefutedClaim) => refutedClaimText(data) },
   'rival-leaders': {
     accompaniesFailure: true,
     text: (data: ReportedRivalry) =>
