@@ -42,6 +42,15 @@ it('uses the time of an anomaly without operations', () => {
   expect(rows.map(({ text }) => text)).toEqual(['kill', '(2 times) line of 1 s', 'end of the kill fault']);
 });
 
+it.each([
+  ['isolated node', ['n1'], ['n1']],
+  ['nodes that a bridge separates', ['n2'], ['n1', 'n3']],
+])('shows a partition on the %s', (_, nodes, lanes) => {
+  const partition = { ...faults[1], nemesis: 'partition', nodes, links: [['n3', 'n1']] };
+  const rows = timelineOf({ history, logs: [], faults: [partition] }, { ops: [], atNs: 7e9 }, NO_RERUNS);
+  expect(rows.map((row) => row.lanes)).toEqual([lanes, lanes]);
+});
+
 it('names a heal by its operation', () => {
   const power = { ...faults[1], nemesis: 'power', f: 'cut-power', healedBy: 'restore-power' };
   const rows = timelineOf({ history, logs: [], faults: [power] }, { ops: [], atNs: 7e9 }, NO_RERUNS);

@@ -133,10 +133,18 @@ function logText(text: string): string {
   return eventText(text.startsWith('{') ? text : text.replace(TIMESTAMP_PREFIX, ''));
 }
 
-function faultRows({ nemesis, f, healedBy, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {
+function faultRows(fault: FaultRecord): DiagramRow[] {
+  const { nemesis, f, healedBy, atMs, untilMs } = fault;
+  const nodes = affectedNodes(fault);
   const end =
     untilMs === null ? [] : [row('fault', untilMs, nodes, healedBy ?? `end of the ${nemesis} fault`)];
   return [row('fault', atMs, nodes, f), ...end];
+}
+
+/** A bridge partition names the one node that keeps all its links. */
+function affectedNodes({ nodes, links = [] }: FaultRecord): readonly string[] {
+  const ends = [...new Set(links.flat())];
+  return ends.length === 0 || nodes.some((node) => ends.includes(node)) ? nodes : ends.sort();
 }
 
 function row(kind: DiagramRow['kind'], atMs: number, lanes: readonly string[], text: string): DiagramRow {
