@@ -1,4 +1,4 @@
-/** Finds a claim to lead that the node's own responses contradict. The target may then detect leaders wrongly. */
+/** Finds a claim to lead that the node's own responses contradict, because it is in fact a follower. */
 import type { History } from '../history/history.ts';
 import { recipientOf } from '../history/recipient.ts';
 import type { NodeId } from '../node.ts';

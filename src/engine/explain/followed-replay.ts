@@ -33,8 +33,8 @@ export async function withFinding(
 }
 
 /**
- * For a replay whose experiments were cut short. A finding about a failover would have replaced the cause that
- * the decoded calls show.
+ * For a replay whose experiments were cut short. A finding about a failover would have replaced the cause
+ * that the decoded calls show.
  */
 export function withUnfollowedCaveat<T extends Pick<Explained['cause'], 'conclusion' | 'diagnosis'>>(
   cause: T,

@@ -1,4 +1,4 @@
-/** A program may discard a value from its memory unseen. Only the reads that the node serves can show that. */
+/** A program may discard a value from its memory unseen. Only the node's reads can show that. */
 import { recipientOf } from '../../core/history/recipient.ts';
 import type { Evidence } from './evidence.ts';
 import type { Loss } from './trail.ts';
