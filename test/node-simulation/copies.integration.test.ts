@@ -185,8 +185,11 @@ describe('a write that is gone', () => {
 
   it.each([
     [[op(5, 0, 'read')], 'no later than in a kill at T, and its reads had lacked the write since T'],
-    [[op(2.5, 0, 'read')], 'in a kill at T, when it was only in memory'],
-  ])('may have been dropped from memory before a kill, if a read shows that: %#', async (reads, loss) => {
+    [
+      [op(2.5, 0, 'read')],
+      'no later than in a kill at T, and may have discarded the write after hearing from db-2',
+    ],
+  ])('may have been dropped from memory before a kill: %#', async (reads, loss) => {
     const [heal, kill] = [fault(3, 'stop-partition', ['db-1']), fault(6, 'kill', ['db-1'])];
     const early = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'add', 4711), heal, ...reads];
     const ops = [...early, kill, op(8, 1, 'read')].sort((a, b) => a.timeNs - b.timeNs);
@@ -212,16 +215,21 @@ describe('a write that is gone', () => {
     expect(text).not.toContain('both acknowledged');
   });
 
-  it('is not blamed on a former leader because a replica had claimed to lead while it started', async () => {
-    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
-    const { replay, smallest, record } = await explained('failover', ops);
-    const [first, ...later] = replay.leaderships;
-    const [fromMs, untilMs] = [first.fromMs + 1, first.fromMs + 2];
-    const leaderships = [first, { node: 'db-3', fromMs, untilMs, isDemoted: true }, ...later];
-    const recordWithClaim = async (each) => ({ ...(await record(each)), leaderships });
-    const { finding } = await withFinding({ ...replay, leaderships }, smallest, recordWithClaim);
-    expect(finding).toMatchObject({ kind: 'failover', election: { node: 'db-2' } });
-  });
+  it.each([
+    [1000, 1500],
+    [2050, 2051],
+  ])(
+    'is not blamed on a former leader because a starting replica claimed to lead at %i ms',
+    async (fromMs, untilMs) => {
+      const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
+      const { replay, smallest, record } = await explained('failover', ops);
+      const [first, ...later] = replay.leaderships;
+      const leaderships = [first, { node: 'db-3', fromMs, untilMs, isDemoted: true }, ...later];
+      const recordWithClaim = async (each) => ({ ...(await record(each)), leaderships });
+      const { finding } = await withFinding({ ...replay, leaderships }, smallest, recordWithClaim);
+      expect(finding).toMatchObject({ kind: 'failover', election: { node: 'db-2' } });
+    },
+  );
 
   it('was one of several that a former leader accepted beside its successor', async () => {
     const adds = [op(3, 0, 'add', 4711), op(3.1, 0, 'add', 4722), op(3.2, 1, 'add', 4733)];

@@ -17,7 +17,7 @@ import {
   operationText,
   valueText,
 } from '../conclusion/wording/phrases.ts';
-import { earlierMiss } from './earlier-miss.ts';
+import { type DiscardSign, earlierDiscard } from './earlier-discard.ts';
 import type { Finding } from './finding.ts';
 import { noticeTo, sentText } from './notice.ts';
 import type { Payload } from './payload.ts';
@@ -152,12 +152,9 @@ export class Clauses {
       }
       // After a sentence about an election, "it" would seem to mean the leadership.
       const it = 'election' in this.#finding ? 'the write' : 'it';
-      const miss = earlierMiss(this.#finding, node, loss);
-      const detail =
-        miss === undefined
-          ? lossDetail(loss)
-          : `, and its reads had lacked the write since ${this.#time(miss)}; its log may show why`;
-      const text = `${lossText(loss, it, miss !== undefined)} at ${this.#time(loss.at)}${detail}`;
+      const sign = earlierDiscard(this.#finding, node, loss);
+      const detail = sign === undefined ? lossDetail(loss) : this.#discardSign(sign);
+      const text = `${lossText(loss, it, sign !== undefined)} at ${this.#time(loss.at)}${detail}`;
       groups.set(text, [...(groups.get(text) ?? []), node]);
     }
     return [...groups].flatMap(([how, nodes]) =>
@@ -165,6 +162,13 @@ export class Clauses {
         ? `${nodesText(nodes, this.#trail.nodes)} ${how}`
         : this.#discard(nodes[0]!, how),
     );
+  }
+
+  #discardSign({ at, sender }: DiscardSign): string {
+    const time = this.#time(at);
+    return sender === undefined
+      ? `, and its reads had lacked the write since ${time}; its log may show why`
+      : `, and may have discarded the write after hearing from ${sender}, which lacked it, at ${time}`;
   }
 
   /** Empty if there is no term, or if an earlier clause has stated its end. */

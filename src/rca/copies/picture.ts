@@ -13,7 +13,7 @@ import type { NodeSpan } from '../../views/node-spans.ts';
 import { faultNoun } from '../conclusion/wording/faults.ts';
 import { valueText } from '../conclusion/wording/phrases.ts';
 import { lossText, writeText } from './clauses.ts';
-import { earlierMiss } from './earlier-miss.ts';
+import { earlierDiscard } from './earlier-discard.ts';
 import type { Finding } from './finding.ts';
 import { isHeld, isLoss, type Trail } from './trail.ts';
 import { NEVER, type Transfer } from './transfers.ts';
@@ -155,7 +155,7 @@ function marksOf(finding: Finding): CopyMark[] {
   const losses = trail.nodes.flatMap((node): CopyMark[] => {
     const loss = trail.holding(node, at);
     if (!isLoss(loss)) return [];
-    const text = lossText(loss, 'it', earlierMiss(finding, node, loss) !== undefined);
+    const text = lossText(loss, 'it', earlierDiscard(finding, node, loss) !== undefined);
     return [{ kind: 'lost', node, atMs: differences.msAt(loss.at), text }];
   });
   const first =
