@@ -281,6 +281,13 @@ describe('a write that is gone', () => {
     const { finding } = replay;
     const elected = finding.leaders.terms.map(({ isResumed: _, ...term }) => term);
     expect(findingOf(finding, finding.path, elected).kind).not.toBe('comeback');
+    // If the successor restarts too, just after the former leader, it is still the successor.
+    const [first, successor, resumed] = finding.leaders.terms;
+    const restarted = { ...successor, fromMs: resumed.fromMs + 1, isResumed: true };
+    const terms = [first, { ...successor, untilMs: resumed.fromMs - 1 }, resumed, restarted];
+    const { leaders } = findingOf(finding, finding.path, terms);
+    expect(leaders.isComeback(restarted, resumed)).toBe(false);
+    expect(leaders.isComeback(resumed, restarted)).toBe(true);
   });
 
   it('is said to be in a file if no process of its node has it', async () => {

@@ -60,9 +60,16 @@ export class Leaders {
    * its old configuration. The node has then not succeeded its rival, although its term began later.
    */
   isComeback(term: NodeSpan, rival: NodeSpan): boolean {
-    const previous = this.previousOf(term);
-    if (!term.isResumed || previous === undefined || rival.untilMs <= term.fromMs) return false;
-    return previous.fromMs < rival.fromMs || this.isComeback(previous, rival);
+    return (
+      rival.untilMs > term.fromMs &&
+      this.#firstClaimMs(term) < Math.min(term.fromMs, this.#firstClaimMs(rival))
+    );
+  }
+
+  /** The start of the claim that the term continues, across any restarts of its node. */
+  #firstClaimMs(term: NodeSpan): number {
+    const previous = term.isResumed ? this.previousOf(term) : undefined;
+    return previous === undefined ? term.fromMs : this.#firstClaimMs(previous);
   }
 
   /** The term of another node that had superseded this one by that moment. */

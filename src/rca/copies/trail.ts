@@ -140,9 +140,12 @@ export class Trail {
     const sent = this.carriers.filter(
       ({ from, to, sent }) => from === node && sent <= at && this.#files.has(to),
     );
-    // A node that sends the value to several others is replicating it.
+    // A node is replicating the value if it sends that to several others, or only after its response.
+    const response = this.transfers.find(
+      ({ from, channel, sent }) => from === node && channel === request.channel && sent > request.received,
+    );
     const isSingle = sent.every(({ to }) => to === sent[0]!.to);
-    return isSingle
+    return isSingle && sent.some((each) => each.sent < (response?.sent ?? NEVER))
       ? sent.find(({ to }) => this.filesOf(to).some(({ written }) => written <= at))
       : undefined;
   }
