@@ -60,7 +60,7 @@ it.each([false, true])(
     });
     onTestFinished(() => spy.mockRestore());
     const { stdout } = await user.runHere('shrink latest --no-report');
-    const [, quoted] = stdout.split('This cause was recognized only in the run before shrinking.');
+    const [, quoted] = stdout.split('The following cause was recognized only in the run before shrinking.');
     expect(stdout).toContain('Shrunk to 1 fault');
     expect(quoted).toEqual(isHidden ? expect.stringMatching(CAUSE) : undefined);
   },

@@ -53,7 +53,9 @@ export function otherCauseLines(original: readonly string[] | undefined): string
 }
 
 export function otherCauseSentences(original: readonly string[] | undefined): string[] {
-  return original ? ['This cause was recognized only in the run before shrinking.', ...original] : [];
+  return original
+    ? ['The following cause was recognized only in the run before shrinking.', ...original]
+    : [];
 }
 
 /** A long timeline keeps its witness, its faults and its key log lines. Other lines fill what is left. */
