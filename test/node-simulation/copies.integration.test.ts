@@ -239,7 +239,7 @@ describe('a write that is gone', () => {
   });
 
   it.each([
-    ['no-disk', 'again by T.\ndb-2 and db-3 still had a copy'],
+    ['no-disk', 'again by T.\ndb-2 and db-3 had received the write, but may have discarded it'],
     ['no-disk,failover', 'again by T, although db-2 had claimed that role since T'],
   ])('was forgotten by a leader that restarted in its former role: %s', async (flaws, claim) => {
     const restart = [fault(2.2, 'kill', ['db-1']), fault(3, 'start', ['db-1'])];

@@ -11,15 +11,19 @@ export interface DiscardSign {
 
 /** The sign that the node may have discarded the write before the end of its process. */
 export function earlierDiscard(finding: Finding, node: string, loss: Loss): DiscardSign | undefined {
-  if (loss.state !== 'lost') return undefined;
+  return loss.state === 'lost' ? discardBefore(finding, node, loss.at) : undefined;
+}
+
+/** The sign that a node, which had the write only in memory, may have discarded it by that moment. */
+export function discardBefore(finding: Finding, node: string, until: number): DiscardSign | undefined {
   const { trail, exposure } = finding;
   const { differences } = trail;
-  const memory = trail.memoryOf(node).findLast(({ from }) => from <= loss.at)!;
-  const reads = readsOf(finding, node, Math.max(memory.from, exposure.response.sent), loss.at);
+  const memory = trail.memoryOf(node).findLast(({ from }) => from <= until)!;
+  const reads = readsOf(finding, node, Math.max(memory.from, exposure.response.sent), until);
   const shown = reads.findLastIndex((op) => differences.isInResultOf(op));
   if (shown + 1 < reads.length) return { at: differences.completedAt(reads[shown + 1]!) };
   const knownUntil = shown < 0 ? memory.from : differences.invokedAt(reads[shown]!);
-  return resynchronization(finding, node, knownUntil, loss.at);
+  return resynchronization(finding, node, knownUntil, until);
 }
 
 /** The node's reads of the write's key. Empty unless the value is an id, which no other write overwrites. */

@@ -4,6 +4,7 @@ import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { NodeSpan } from '../../views/node-spans.ts';
 import { listed, moment, nodesText, sentence } from '../conclusion/wording/phrases.ts';
 import { Clauses, type SiteOf } from './clauses.ts';
+import { discardBefore } from './earlier-discard.ts';
 import type { Finding, KnownFinding } from './finding.ts';
 import type { LaterRead } from './later-read.ts';
 import { isByCrash, isHeld, isLoss, type Loss } from './trail.ts';
@@ -269,7 +270,8 @@ function recentElection({ leaders, path, suspect, trail, at }: Finding): NodeSpa
 }
 
 /** A copy in a file may be of no use, as when a restarted program ignores an unfinished transfer. */
-function stillHeld({ trail, at }: Finding): string[] {
+function stillHeld(finding: Finding): string[] {
+  const { trail, at } = finding;
   const holders = trail.holders(at);
   const running = holders.filter((node) =>
     trail.memoryOf(node).some(({ from, until }) => from <= at && at < until),
@@ -280,8 +282,15 @@ function stillHeld({ trail, at }: Finding): string[] {
       ? `${node} still had the value in the file ${holding.copy.file.path}`
       : [];
   });
+  const doubtful = running.filter(
+    (node) => trail.holding(node, at).state === 'memory' && discardBefore(finding, node, at) !== undefined,
+  );
+  const certain = running.filter((node) => !doubtful.includes(node));
+  const about = (nodes: string[], text: string): string[] =>
+    nodes.length === 0 ? [] : [`${nodesText(nodes, trail.nodes)} ${text}`];
   return [
-    ...(running.length === 0 ? [] : [`${nodesText(running, trail.nodes)} still had a copy`]),
+    ...about(certain, 'still had a copy'),
+    ...about(doubtful, 'had received the write, but may have discarded it, which only a log could show'),
     ...inFiles,
   ];
 }
