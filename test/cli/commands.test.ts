@@ -92,6 +92,8 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     const { stdout, exitCode } = await user.run(`shrink ${invalid} -j 1 --no-report`);
     expect(stdout).toMatch(/Shrunk to 0 faults, 1 operation,/);
     expect([exitCode, exists(invalid, 'shrunk.json')]).toEqual([1, true]);
+    const { stderr } = await user.run(`replay ${invalid}/shrunk.json`);
+    expect(stderr).toMatch(/replaying the original run; to run the shrunk one: .* test .*shrunk\.json/s);
   },
 
   /** Without fault localization, which patches the program in worker processes. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { quoted } from '../../core/escaping/shell-word.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import { replay as replayRun } from '../../engine/replay.ts';
 import { FILES } from '../../store/run-directory.ts';
@@ -25,6 +26,11 @@ export const replay: Command = async (options, session) => {
   if (misplaced !== undefined) throw new BadInputError('bad-option', `--${misplaced} applies only with --on`);
   const { terminal } = session;
   const stored = withModules(storedRun(options, 'replay'), options, terminal);
+  const given = options.text('run')!;
+  if (path.basename(given) === FILES.shrunk)
+    terminal.note(
+      `replaying the original run; to run the shrunk one: npx --no-install faultline test ${quoted(given)}`,
+    );
   const request = { stored, runsDir: runsDirOf(options), save: options.flag('save') };
   const { run, isStored, comparison, search } = await replayRun(request, contextOf(session));
   const report = path.join(run.dir, FILES.report);
