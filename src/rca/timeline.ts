@@ -141,7 +141,7 @@ function faultRows(fault: FaultRecord): DiagramRow[] {
   return [row('fault', atMs, nodes, f), ...end];
 }
 
-/** A bridge partition names the one node that keeps all its links. */
+/** The `nodes` of a bridge partition are those that keep all their links, so its links are used instead. */
 function affectedNodes({ nodes, links = [] }: FaultRecord): readonly string[] {
   const ends = [...new Set(links.flat())];
   return ends.length === 0 || nodes.some((node) => ends.includes(node)) ? nodes : ends.sort();

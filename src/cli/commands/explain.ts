@@ -73,7 +73,7 @@ const NO_SEARCH: SimulatorSearch = {
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
   const request = withStartupSpent(shrinkRequestOf(options, 'explain', session.terminal), session);
-  // The conclusion names the leaders that the target has declared.
+  // The conclusion trusts the target's `leader`, so a doubt about that must come first.
   for (const { code, message } of warningsIn(request.stored.result ?? {}))
     if (code === 'refuted-leader') session.terminal.print(paragraph([`Warning: ${message}`]));
   const rivalry = openRivalryOf(request.stored.result ?? {});

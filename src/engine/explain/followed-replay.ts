@@ -33,8 +33,8 @@ export async function withFinding(
 }
 
 /**
- * For a replay whose experiments were cut short. A finding about a failover would have replaced the cause
- * that the decoded calls show.
+ * Marks the cause from the decoded calls as unconfirmed, for a replay whose experiments were cut short. A
+ * finding about a failover would have replaced that cause.
  */
 export function withUnfollowedCaveat<T extends Pick<Explained['cause'], 'conclusion' | 'diagnosis'>>(
   cause: T,

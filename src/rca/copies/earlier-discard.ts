@@ -5,7 +5,7 @@ import { isHeld, isLoss, type Loss } from './trail.ts';
 
 export interface DiscardSign {
   readonly at: number;
-  /** The node whose message arrived then. Unset if the sign is that reads lacked the write from then on. */
+  /** The sender of a message that arrived at `at`. If unset, the node's reads lacked the write from `at`. */
   readonly sender?: string;
 }
 

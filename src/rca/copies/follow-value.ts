@@ -40,7 +40,7 @@ export interface Variant {
 }
 
 interface ReplayOptions {
-  /** The renamed value, if it identifies its write. A total of other values may be their only copy. */
+  /** The value that the plans rename, if it is an id. For an amount, even a total may be a copy. */
   readonly id?: Leaf | undefined;
   /** Adds operations to each plan. */
   readonly complete?: (plan: Plan) => Plan;
@@ -49,7 +49,7 @@ interface ReplayOptions {
 /** A value that selects a partition or a place in a sorted list changes the course of the run. */
 const NAMES_MAX = 3;
 const REPLAYS_MAX = 6;
-/** A server that withdraws its claim sooner has not acted as a leader. */
+/** A server that withdraws its claim to lead within this time has not acted as a leader. */
 const TERM_MS_MIN = 10;
 
 /**

@@ -6,7 +6,7 @@ import { hasSameContent } from './same-content.ts';
 
 /** Varints, MessagePack, CBOR and pickles need one more byte from these integers on. */
 const SIZE_STEPS = [24, 64, 128, 256, 8192, 16_384, 32_768, 65_536, 2 ** 21, 2 ** 28, 2 ** 31];
-/** The search for unused values goes this far, and further by the number of used ones. */
+/** The search for unused values covers this distance plus the number of used values. */
 const DISTANCE_MIN = 2000;
 
 export interface RenamedPlan {
