@@ -93,11 +93,11 @@ describe('two nodes that claim to lead', () => {
   const add = (node, ms, type = 'ok') =>
     ['invoke', type].map((each, i) => ({ process: 0, type: each, f: 'add', node, timeNs: (ms + i) * 1e6 }));
   const adds = [add('n1', 100), add('n1', 2100), add('n2', 2200), add('n1', 2300), add('n2', 2400, 'fail')];
-  const history = History.of(adds.flat());
+  const history = History.of([...adds, add('n3', 3100), add('n2', 3200)].flat());
   const faults = [
     { nemesis: 'pause', nodes: ['n1'], effectCount: 1, evidence: {}, atMs: 1000, untilMs: 2000 },
   ];
-  const messagesWith = async (former, later) => {
+  const messagesWith = async (former, later, ...others) => {
     const scenario = await resolveScenario(
       { target: 'raft', nemeses: ['pause'], recoveryS: 20 },
       new Catalog(),
@@ -105,6 +105,7 @@ describe('two nodes that claim to lead', () => {
     const leaderships = [
       { node: 'n1', fromMs: 0, untilMs: null, ...former },
       { node: 'n2', fromMs: 2000, untilMs: null, ...later },
+      ...others,
     ];
     const run = { scenario, history, faults, results: [], evidence: { leaderships } };
     return messagesOf(false, run);
@@ -117,9 +118,16 @@ describe('two nodes that claim to lead', () => {
     ]);
   });
 
+  it('are named with a third node that has led beside one of them', async () => {
+    const third = { node: 'n3', fromMs: 3000, untilMs: 4000 };
+    expect(await messagesWith({ untilMs: 3000 }, {}, third)).toEqual([
+      expect.stringMatching(/^the nodes n1 and n2 .*; n3 also acknowledged updates beside another leader$/),
+    ]);
+  });
+
   it('need a longer recovery period if neither has stepped down', async () => {
     expect(await messagesWith()).toEqual([
-      expect.stringMatching(/ended before n1 or n2 had stepped down.* test raft .*--recovery 60\b/),
+      expect.stringMatching(/ended before n1 or n2 had stepped down.* test raft .*--recovery 90\b/),
     ]);
   });
 
@@ -127,7 +135,7 @@ describe('two nodes that claim to lead', () => {
     ['one may have followed since its last poll', { untilMs: 3000, lastSeenMs: 2050 }, {}],
     ['both led before the first fault', {}, { fromMs: 500 }],
     ['they lead different groups', { group: 'a' }, { group: 'b' }],
-    ['only one has acknowledged updates', {}, { fromMs: 2250 }],
+    ['only one has acknowledged updates', {}, { fromMs: 2350 }],
   ])('are no rivals if %s', async (_, former, later) => {
     expect(await messagesWith(former, later)).toEqual([]);
   });

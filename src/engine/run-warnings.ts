@@ -1,7 +1,7 @@
 /** The warnings of one run: from its evidence, from its checkers, and about its faults. */
 
 import { refutedClaimOf } from '../core/failover/refuted-claim.ts';
-import { rivalriesOf } from '../core/failover/rivalry.ts';
+import { rivalriesAfterFault } from '../core/failover/rivalry.ts';
 import { isFaultOfKind } from '../core/faults/fault-kind.ts';
 import { type FaultRecord, startupMs } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
@@ -12,6 +12,7 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/warnings/of-results.ts';
 import { type Warning, warning } from '../core/warnings/warning.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
+import { stepDownLimitS } from '../run/step-down-wait.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { downtimeWarnings, egressWarnings, recoveryWarnings } from '../views/run-warnings.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
@@ -57,18 +58,16 @@ function refutedLeaderWarnings({ history, evidence }: WarnedRun): Warning[] {
   return claim === undefined ? [] : [warning('refuted-leader', claim)];
 }
 
-/** A cluster that has several leaders before its first fault has shards, and those leaders are no rivals. */
-function rivalLeaderWarnings({ scenario, history, faults: [fault], evidence }: WarnedRun): Warning[] {
-  const { leaderships = [] } = evidence ?? {};
-  if (fault === undefined || isShrunk(scenario)) return [];
-  const first = leaderships.filter(
-    ({ fromMs, untilMs }) => fromMs <= fault.atMs && fault.atMs <= (untilMs ?? Infinity),
-  );
-  const rivalries = first.length > 1 ? [] : rivalriesOf(leaderships, history);
+function rivalLeaderWarnings({ scenario, history, faults, evidence }: WarnedRun): Warning[] {
+  if (isShrunk(scenario)) return [];
+  const rivalries = rivalriesAfterFault({ leaderships: evidence?.leaderships ?? [], faults, history });
   const rivalry = rivalries.find(({ isOpen }) => isOpen) ?? rivalries[0];
   if (rivalry === undefined) return [];
-  const recoveryS = Math.max(LONGER_RECOVERY.secondsMin, LONGER_RECOVERY.factor * scenario.recoveryS);
-  return [warning('rival-leaders', { ...rivalry, command: reproduceCommand({ ...scenario, recoveryS }) })];
+  const { factor, secondsMin } = LONGER_RECOVERY;
+  const recoveryS = Math.max(secondsMin, factor * stepDownLimitS(scenario.recoveryS));
+  const command = reproduceCommand({ ...scenario, recoveryS });
+  const otherNodes = [...new Set(rivalries.flatMap(({ nodes }) => nodes)).difference(new Set(rivalry.nodes))];
+  return [warning('rival-leaders', { ...rivalry, command, ...(otherNodes.length > 0 && { otherNodes }) })];
 }
 
 /** The brief pace withholds faults by design. A shorter time is only a line of the run's summary. */

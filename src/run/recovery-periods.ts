@@ -90,6 +90,8 @@ export interface Ending {
   readonly areReadsRepeatable: boolean;
   /** For a real run; see `awaited-response.ts`. */
   readonly responseDueNs?: (() => number | undefined) | undefined;
+  /** Until when the load of the first period continues, because of two leaders; see `step-down-wait.ts`. */
+  readonly stepDownDueNs?: ((nowNs: number) => number | undefined) | undefined;
 }
 
 /** The main phase until the end of one period, and then all that follows it. */
@@ -110,6 +112,9 @@ class UntilPeriodEnds extends Combinator {
     const next = periods.hasEnded(this.#index) ? null : this.#main.op(context);
     if (isStep(next)) return [next[0], this.#with(next[1] as MainPhase)];
     if (next !== null) return next;
+    const waiting = periods.isExtended ? null : this.#awaitingStepDown(context);
+    if (isStep(waiting)) return [waiting[0], this.#with(waiting[1] as MainPhase)];
+    if (waiting !== null) return waiting;
     const dueNs = periods.hasEnded(this.#index) ? undefined : this.#ending.responseDueNs?.();
     if (dueNs !== undefined && context.timeNs < dueNs) return dueNs;
     // No barrier precedes this extension, because a gap in the load would make an outage look longer.
@@ -124,6 +129,13 @@ class UntilPeriodEnds extends Combinator {
 
   #with(main: MainPhase): UntilPeriodEnds {
     return main === this.#main ? this : new UntilPeriodEnds(main, this.#ending, this.#index);
+  }
+
+  #awaitingStepDown(context: Context): Step | NoStep {
+    const { periods, stepDownDueNs } = this.#ending;
+    const dueNs = stepDownDueNs?.(context.timeNs);
+    if (dueNs === undefined) return null;
+    return this.#main.extended(periods.current.recoveryS * NS_PER_S, dueNs).op(context);
   }
 
   #extended(hasFinalReads: boolean, { timeNs }: Context): UntilPeriodEnds | null {

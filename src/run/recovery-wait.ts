@@ -1,9 +1,11 @@
 /**
  * How long a run in progress waits for its system to recover. The wait may end early (`short-recovery.ts`),
  * or go on for longer periods (`recovery-periods.ts`) while `recovery-extension.ts` finds that useful.
+ * Two leaders prolong the first period (`step-down-wait.ts`).
  */
 import { type RecoveryPeriod, type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import type { ScenarioRound } from '../core/scenario-rounds.ts';
+import { NS_PER_MS } from '../core/time.ts';
 import type { Reasoned } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import { countOutcomes, isCheckable } from './analysis.ts';
@@ -12,6 +14,7 @@ import { RecoveryExtension, type RunSoFar } from './recovery-extension.ts';
 import { RecoveryPeriods } from './recovery-periods.ts';
 import { type RoundOptions, RoundSequence } from './round-sequence.ts';
 import { ShortRecovery } from './short-recovery.ts';
+import { stepDownLimitS, stepDownWaitOf } from './step-down-wait.ts';
 import { isExternal, leaderEvidence, nodeResults, type System } from './system.ts';
 import { verdictOfRun } from './verdict.ts';
 
@@ -39,6 +42,7 @@ export class RecoveryWait {
   #hasFailedUnderFaults: boolean | undefined;
   #hasFailedEarly: boolean | undefined;
   #hasAnnounced = false;
+  #hasAnnouncedRivals = false;
 
   static async create(system: System, options: WaitOptions): Promise<RecoveryWait> {
     const { scenario, parts, catalog } = system;
@@ -89,6 +93,24 @@ export class RecoveryWait {
     if (!this.#endsAtFailure) return false;
     this.#hasFailedUnderFaults ??= this.#check('isDecided');
     return this.#hasFailedUnderFaults;
+  }
+
+  /** Until when the load continues after the first period, if two leaders have accepted updates in it. */
+  stepDownDueNs(nowNs: number): number | undefined {
+    const { journal, note } = this.#system;
+    const { leaderships = [] } = leaderEvidence(this.#system, Infinity);
+    if (leaderships.length < 2 || this.#hasFailedUnderFaults) return undefined;
+    const { recoveryS } = this.periods.current;
+    const run = { leaderships, faults: journal.faults(), history: journal.history };
+    const wait = stepDownWaitOf(run, recoveryS, nowNs / NS_PER_MS);
+    if (wait?.rivalry.isOpen && !this.#hasAnnouncedRivals) {
+      this.#hasAnnouncedRivals = true;
+      const text =
+        `${wait.rivalry.nodes.join(' and ')} both still claim to lead, so the final reads wait for one of ` +
+        `them to step down, until at most ${stepDownLimitS(recoveryS)} s after the last heal`;
+      this.#afterEvent(() => note(text));
+    }
+    return wait && Math.round(wait.untilMs * NS_PER_MS);
   }
 
   /** The final reads of a system that is down would only wait for their own limit, which may be minutes. */

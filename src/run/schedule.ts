@@ -33,7 +33,7 @@ import { type Injection, injections } from './injection.ts';
 import { type LivePace, pacedLoad } from './load-pace.ts';
 import { MAKE_UP_ATTEMPTS_MAX, type MainPhaseOptions, mainPhase } from './main-phase.ts';
 import { needsOutageLimit, withOutageLimit } from './outage-limit.ts';
-import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
+import { type Ending, RecoveryPeriods, withEnding } from './recovery-periods.ts';
 import { repeatedHeals } from './repeated-heals.ts';
 import type { RoundFaults } from './round-sequence.ts';
 import { type Round, roundsOf } from './rounds.ts';
@@ -55,6 +55,7 @@ export interface LiveRun extends LivePace, Pick<MainPhaseOptions, 'onRecovery' |
   readonly extendedFor?: Set<string>;
   /** Called once no operation is in flight before the final reads, possibly several times. */
   readonly skipsFinalReads?: () => boolean;
+  readonly stepDownDueNs?: Ending['stepDownDueNs'];
 }
 
 /** The faults of a `pattern` replace those that the nemeses would generate. */
@@ -147,6 +148,7 @@ export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun, patt
       : null,
     areReadsRepeatable: workload.hasRepeatableFinalReads === true,
     responseDueNs: isRealTime && recoveryS > 0 ? () => responseDueNs(history) : undefined,
+    stepDownDueNs: final && recoveryS > 0 ? live.stepDownDueNs : undefined,
   });
   const delayNs = Math.round((scenario.loadDelayS ?? 0) * NS_PER_S);
   return delayNs === 0 ? whole : concat(onNemesis(sleep(delayNs)), synchronize(whole));

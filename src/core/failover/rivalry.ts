@@ -7,7 +7,7 @@ import { recipientOf } from '../history/recipient.ts';
 import type { NodeId } from '../node.ts';
 import { NS_PER_MS } from '../time.ts';
 import { moment } from '../wording.ts';
-import { isAcknowledgedUpdate } from './failovers.ts';
+import { isAcknowledgedUpdate, type LedRun } from './failovers.ts';
 import type { LeaderPeriod } from './leadership.ts';
 
 export type Claim = Omit<LeaderPeriod, 'group'> & { readonly group?: string | undefined };
@@ -27,6 +27,17 @@ export interface Rivalry {
 export interface ReportedRivalry extends Rivalry {
   /** Repeats the run with a longer recovery period. */
   readonly command: string;
+  /** The further nodes that were one of two such leaders at some time. */
+  readonly otherNodes?: readonly NodeId[];
+}
+
+/** A cluster that has several leaders before its first fault has shards, and those leaders are no rivals. */
+export function rivalriesAfterFault({ leaderships, faults: [fault], history }: LedRun): Rivalry[] {
+  if (fault === undefined) return [];
+  const first = leaderships.filter(
+    ({ fromMs, untilMs }) => fromMs <= fault.atMs && fault.atMs <= (untilMs ?? Infinity),
+  );
+  return first.length > 1 ? [] : rivalriesOf(leaderships, history);
 }
 
 /** `leaderships` are in the order of their starts. The rivalry with the most updates comes first. */
@@ -74,4 +85,13 @@ export function unsettledText({ nodes, command }: ReportedRivalry): string {
     `the run ended before ${nodes.join(' or ')} had stepped down, so an update that its last reads lack may ` +
     `still survive; to see which updates are lost in the end, run: ${command}`
   );
+}
+
+export function reportedRivalryText(rivalry: ReportedRivalry): string {
+  const { isOpen, otherNodes = [] } = rivalry;
+  return [
+    rivalryText(rivalry),
+    ...otherNodes.map((node) => `${node} also acknowledged updates beside another leader`),
+    ...(isOpen ? [unsettledText(rivalry)] : []),
+  ].join('; ');
 }

@@ -1,7 +1,7 @@
 /** The warnings about one run: what it has touched, and what its faults have left untested. */
 
 import { type RefutedClaim, refutedClaimText } from '../failover/refuted-claim.ts';
-import { type ReportedRivalry, rivalryText, unsettledText } from '../failover/rivalry.ts';
+import { type ReportedRivalry, reportedRivalryText } from '../failover/rivalry.ts';
 import { type UntestedFailover, untestedFailoverText } from '../failover/summary.ts';
 import { UNDECODED_STEP } from '../faults/protocol-step.ts';
 import type { SlowRecovery, UntestedBound } from '../liveness/declared-bounds.ts';
@@ -64,11 +64,7 @@ export const RUN_WARNINGS = {
     text: (bound: About & UntestedBound) => untestedBoundText(bound),
   },
   'refuted-leader': { accompaniesFailure: true, text: (data: RefutedClaim) => refutedClaimText(data) },
-  'rival-leaders': {
-    accompaniesFailure: true,
-    text: (data: ReportedRivalry) =>
-      data.isOpen ? `${rivalryText(data)}; ${unsettledText(data)}` : rivalryText(data),
-  },
+  'rival-leaders': { accompaniesFailure: true, text: (data: ReportedRivalry) => reportedRivalryText(data) },
   'untested-failover': {
     text: (untested: UntestedFailover) => untestedFailoverText(untested),
   },

@@ -121,6 +121,7 @@ function interpreterFor(system: System, { wait, fittedRate }: Pacing, options: D
     skipsFinalReads,
     onRecovery,
     hasFailed: () => wait.skipsRecovery(),
+    stepDownDueNs: (nowNs: number) => wait.stepDownDueNs(nowNs),
   };
   const interpreter = new Interpreter({
     generator: generatorFor(system, live, options),
