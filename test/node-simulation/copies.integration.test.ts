@@ -197,6 +197,15 @@ describe('a write that is gone', () => {
     expect(text).toContain(`db-1 lost it ${loss}`);
   });
 
+  it('is dropped by a restarted leader after a message from its successor, not from a bystander', async () => {
+    const restart = [fault(2, 'kill', ['db-1']), fault(3, 'start', ['db-1'])];
+    const ops = [...restart, op(3.5, 0, 'add', 4711), op(9, 1, 'read')];
+    const { text } = await explained('failover,unreplicated,resyncs,late-resync', ops, { workload: 'set' });
+    expect(text).toContain(
+      'dropped its copy of the write at T, after a message from db-2, which lacked the write',
+    );
+  });
+
   it('is not blamed on the leader of another shard, although the source of the read is not known', async () => {
     const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
     const { finding } = (await explained('failover,unreplicated', ops)).replay;
@@ -215,21 +224,15 @@ describe('a write that is gone', () => {
     expect(text).not.toContain('both acknowledged');
   });
 
-  it.each([
-    [1000, 1500],
-    [2050, 2051],
-  ])(
-    'is not blamed on a former leader because a starting replica claimed to lead at %i ms',
-    async (fromMs, untilMs) => {
-      const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
-      const { replay, smallest, record } = await explained('failover', ops);
-      const [first, ...later] = replay.leaderships;
-      const leaderships = [first, { node: 'db-3', fromMs, untilMs, isDemoted: true }, ...later];
-      const recordWithClaim = async (each) => ({ ...(await record(each)), leaderships });
-      const { finding } = await withFinding({ ...replay, leaderships }, smallest, recordWithClaim);
-      expect(finding).toMatchObject({ kind: 'failover', election: { node: 'db-2' } });
-    },
-  );
+  it('is not blamed on a former leader because a starting replica claimed to lead', async () => {
+    const ops = [isolate(2, 'db-1', ['db-2', 'db-3']), op(2.1, 0, 'write', 4711), op(3, 1, 'read')];
+    const { replay, smallest, record } = await explained('failover', ops);
+    const [first, ...later] = replay.leaderships;
+    const leaderships = [first, { node: 'db-3', fromMs: 1000, untilMs: 1500, isDemoted: true }, ...later];
+    const recordWithClaim = async (each) => ({ ...(await record(each)), leaderships });
+    const { finding } = await withFinding({ ...replay, leaderships }, smallest, recordWithClaim);
+    expect(finding).toMatchObject({ kind: 'failover', election: { node: 'db-2' } });
+  });
 
   it('was one of several that a former leader accepted beside its successor', async () => {
     const adds = [op(3, 0, 'add', 4711), op(3.1, 0, 'add', 4722), op(3.2, 1, 'add', 4733)];

@@ -88,6 +88,17 @@ it('ignores the changes of role that tear a run down', () => {
   expect(log.before(10_000)).toEqual([led('n1', 1)]);
 });
 
+it.each([
+  [1, true, 0],
+  [1, false, 1],
+  [500, true, 1],
+])('omits only a claim that the server withdraws at once: %i ms, %s', (lengthMs, isDemoted, count) => {
+  const log = new LeadershipLog();
+  log.add({ node: 'n1', timeNs: 0, leads: true });
+  log.add({ node: 'n1', timeNs: lengthMs * 1e6, leads: false, isDemoted });
+  expect(log.before(Infinity)).toHaveLength(count);
+});
+
 it('merges the notes of many runs', () => {
   const one = (ms) => ({ failoverSummary: { count: 1, shortestMs: ms, longestMs: ms } });
   const untested = (faultMs) => ({ untestedFailover: { faultMs } });

@@ -4,6 +4,9 @@ import type { LogLine } from '../log-line.ts';
 import type { NodeId } from '../node.ts';
 import { NS_PER_MS } from '../time.ts';
 
+/** A replica may claim to lead while it starts, and withdraw that claim once it has read whom it follows. */
+const CLAIM_MS_MIN = 10;
+
 /** The times are those at which the claim was first seen, and first no longer seen. */
 export interface LeaderPeriod {
   readonly node: NodeId;
@@ -77,12 +80,16 @@ export class LeadershipLog {
   /** The leaderships up to the run's end. Later changes only tear the run down. */
   before(endMs: number): LeaderPeriod[] {
     return this.#periods
-      .filter(({ fromMs }) => fromMs < endMs)
+      .filter((period) => period.fromMs < endMs && !isWithdrawnAtOnce(period))
       .map((each) => {
         const { lastSeenMs: _, isDemoted: __, ...open } = each;
         return (each.untilMs ?? 0) >= endMs ? { ...open, untilMs: null } : each;
       });
   }
+}
+
+function isWithdrawnAtOnce({ fromMs, untilMs, isDemoted }: LeaderPeriod): boolean {
+  return isDemoted === true && untilMs! - fromMs < CLAIM_MS_MIN;
 }
 
 /** The nodes that still led at the end of the run. */

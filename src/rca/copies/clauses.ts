@@ -194,7 +194,7 @@ export class Clauses {
     ];
   }
 
-  /** The last message before this moment from the only recent sender, or else from the newest leader. */
+  /** The last message before this moment from the only recent sender, or from the newest other leader. */
   #promptOf(node: string, at: number): Transfer | undefined {
     const { transfers, nodes, differences } = this.#trail;
     const since = differences.momentAt(differences.msAt(at) - RECENT_MS);
@@ -204,7 +204,8 @@ export class Clauses {
     );
     const senders = [...new Set(recent.map(({ from }) => from))];
     // Nodes exchange heartbeats all the time, so the last of several senders may be a bystander.
-    const sender = senders.length === 1 ? senders[0] : this.#finding.leaders.begunBy(at).at(-1)?.node;
+    const otherLeader = this.#finding.leaders.begunBy(at).findLast((term) => term.node !== node);
+    const sender = senders.length === 1 ? senders[0] : otherLeader?.node;
     return recent.findLast(({ from }) => from === sender);
   }
 

@@ -49,8 +49,6 @@ interface ReplayOptions {
 /** A value that selects a partition or a place in a sorted list changes the course of the run. */
 const NAMES_MAX = 3;
 const REPLAYS_MAX = 6;
-/** A server that withdraws its claim to lead within this time has not acted as a leader. */
-const TERM_MS_MIN = 10;
 
 /**
  * `run` is the recording of the reproduction. Undefined if no write of its anomaly can be followed. If that
@@ -77,15 +75,11 @@ export async function followValue(
   return undefined;
 }
 
-/**
- * A replica may claim to lead while it starts, until it has read whom it follows. Such a term concerns no
- * write: it ends before the first operation or fault, or the replica withdraws its claim at once.
- */
+/** Omits the terms that end before the first operation or fault, because they concern no write. */
 export function leaderTermsOf(run: Omit<FollowedRun, 'anomaly' | 'actions'>): NodeSpan[] {
   const startMs = run.history.length === 0 ? 0 : run.history.timeNsAt(0) / 1e6;
   return nodeSpansOf({ ...run, endMs: Infinity }).filter(
-    ({ kind, fromMs, untilMs, isDemoted }) =>
-      kind === 'leader' && untilMs >= startMs && !(isDemoted && untilMs - fromMs < TERM_MS_MIN),
+    ({ kind, untilMs }) => kind === 'leader' && untilMs >= startMs,
   );
 }
 
