@@ -53,7 +53,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const missing = `${describer.missingFrom('a read')}, before that read began`;
   const node = nodeStillLacking(history, elementResult);
   const lasting =
-    node === undefined ? '' : `; that is the last read on ${node}, so the element may be lost there`;
+    node === undefined ? '' : `; ${node} got no later read, so the element may or may not have reached it`;
   const ending =
     again === NONE
       ? [`${shown}, so the element still existed${onNode(history, present)}.`]

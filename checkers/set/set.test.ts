@@ -28,9 +28,11 @@ describe('set', () => {
 
   it.each([set, setFull])('counts the lost elements that were added outside the faults', (checker) => {
     const adds = [op('add', 1, 0), op('add', 2, 1000), op('add', 3, 2000)];
-    const context = contextOf({ faults: [faultOf(0, 500)] });
+    const context = contextOf({ faults: [faultOf(500, 1500)] });
     const [anomaly] = checker().check(historyOf([...adds, op('read', [], 3000)]), context).anomalies;
-    expect(anomaly.extent).toMatch(/lacks 3 elements, .*, 2 of them while no fault was active\.$/);
+    expect(anomaly.extent).toMatch(
+      /, 1 of them before the first fault, 1 of them after a fault was healed\.$/,
+    );
   });
 
   it('is valid when the final read contains every added element', () => {

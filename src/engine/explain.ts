@@ -103,7 +103,7 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     if (record === null) return null;
     const tookMs = leftMs - session.budget.leftMs;
     const masked = await withMask(record, shrinking.smallest, context.catalog);
-    session.tracker.phase('following the value');
+    session.tracker.phase('finding out which nodes held the write');
     const replay = await withFinding(
       { ...masked, original: session.original?.record },
       shrinking.smallest,

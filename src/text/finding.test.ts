@@ -55,8 +55,8 @@ it("does not let a package's name become markup", () => {
 });
 
 it.each([
-  [undefined, /^Original\.\n\nThat cause .* before shrinking\..*\n\nOutcome\.$/],
-  [{ stage: 'unknown' }, /^Original\.\n\nThat cause .* before shrinking\..*\n\nOutcome\.$/],
+  [undefined, /^The cause of the shrunk run .* following cause\.\n\nOriginal\.\n\nOutcome\.$/],
+  [{ stage: 'unknown' }, /^The cause of the shrunk run .* following cause\.\n\nOriginal\.\n\nOutcome\.$/],
   [{ stage: 'committed' }, /^Shrunk\.\n\nOutcome\.\n\n.* before shrinking\.\n\nOriginal\.$/],
 ])('opens with the best-known cause if the shrunk run has the diagnosis %j', (diagnosis, expected) => {
   const conclusions = { conclusion: ['Shrunk.', 'Outcome.'], originalConclusion: ['Original.'], diagnosis };
@@ -65,7 +65,7 @@ it.each([
 });
 
 it.each([
-  ['unknown', 'Original.', false],
+  ['unknown', expect.stringMatching(/^The cause of the shrunk run was not recognized/), false],
   ['committed', 'Shrunk.', true],
 ])('marks steps only for the printed conclusion, as the console does: %s', (stage, first, isMarked) => {
   const step = { kind: 'message', atMs: 1, lanes: ['a', 'b'], title: 'GET', emphasis: 'main' };

@@ -3,8 +3,8 @@ import type { Cause } from './report.ts';
 import { isCited, type Step } from './steps.ts';
 
 const ORIGIN_NOTE =
-  'That cause was recognized only in the run before shrinking. The rest of this report describes the ' +
-  'shrunk run, which has the same type of anomaly, but may have other values and times.';
+  'The cause of the shrunk run was not recognized. The run before shrinking had the same type of anomaly, ' +
+  'possibly with other nodes, values and times, and it had the following cause.';
 
 /** If only the original run has a known cause, that becomes the conclusion, and no step is cited. */
 export function withKnownCauseFirst(cause: Cause): Cause {
@@ -16,7 +16,7 @@ export function withKnownCauseFirst(cause: Cause): Cause {
   return {
     ...rest,
     // The last sentence says what the clients saw.
-    conclusion: [...originalConclusion, ORIGIN_NOTE, ...conclusion.slice(-1)],
+    conclusion: [ORIGIN_NOTE, ...originalConclusion, ...conclusion.slice(-1)],
     ...(steps && { steps: { ...steps, steps: steps.steps.map(uncited) } }),
   };
 }

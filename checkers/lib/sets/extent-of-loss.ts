@@ -14,10 +14,22 @@ export function extentOfLoss(
   const at = timesOf(history, [first, last]);
   const [node, ...others] = new Set(adds.map((add) => recipientOf(history, add)));
   const where = node === undefined || others.length > 0 ? '' : ` on ${node}`;
-  const calmCount = ends
-    .map((end) => history.timeNsAt(end) / NS_PER_MS)
-    .filter((ms) => faults.every(({ atMs, untilMs }) => ms < atMs || ms > (untilMs ?? Infinity))).length;
-  const share = calmCount === adds.length ? 'each' : calmCount;
-  const calm = faults.length === 0 || calmCount === 0 ? '' : `, ${share} of them while no fault was active`;
-  return `The read lacks ${adds.length} elements, all added${where} from ${at(first)} to ${at(last)}${calm}.`;
+  const period = `from ${at(first)} to ${at(last)}`;
+  const endsMs = ends.map((end) => history.timeNsAt(end) / NS_PER_MS);
+  return `The read lacks ${adds.length} elements, all added${where} ${period}${outsideFaults(endsMs, faults)}.`;
+}
+
+/** How many of these times precede all faults, and how many follow a fault without falling into another. */
+function outsideFaults(timesMs: readonly number[], faults: readonly FaultRecord[]): string {
+  if (faults.length === 0) return '';
+  const calm = timesMs.filter((ms) =>
+    faults.every(({ atMs, untilMs }) => ms < atMs || ms > (untilMs ?? Infinity)),
+  );
+  const earlyCount = calm.filter((ms) => faults.every(({ atMs }) => ms < atMs)).length;
+  const clause = (count: number, when: string): string =>
+    count === 0 ? '' : `, ${count === timesMs.length ? 'each' : count} of them ${when}`;
+  return (
+    clause(earlyCount, 'before the first fault') +
+    clause(calm.length - earlyCount, 'after a fault was healed')
+  );
 }

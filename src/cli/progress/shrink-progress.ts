@@ -10,7 +10,8 @@ export function shrinkProgress(budgetMs: number, replays: () => number, terminal
   const startMs = performance.now();
   let state = 'replaying the run';
   const time = () => `${duration(performance.now() - startMs)} of ${duration(budgetMs)}`;
-  const line = new ProgressLine(terminal, () => `${state}  ${plural(replays(), 'run')}  ${time()}`);
+  const runs = (): string[] => (replays() === 0 ? [] : [plural(replays(), 'run')]);
+  const line = new ProgressLine(terminal, () => [state, ...runs(), time()].join('  '));
   return {
     smaller(size) {
       state = `smallest: ${size}`;

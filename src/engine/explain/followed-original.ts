@@ -43,7 +43,7 @@ export async function followOriginal(
   context: Context,
 ): Promise<(Explained & { readonly subject: string }) | undefined> {
   const { prefix, record: recorded, change } = original;
-  tracker.phase('following the value');
+  tracker.phase('finding out which nodes held the write');
   const shrunkNodeCount = shrunkNodeCountOf(stored.scenario);
   const masked = { ...(await withMask(recorded, prefix, context.catalog)), shrunkNodeCount };
   const { replay, variant } = await followedOrVariant(masked, prefix, record, context);

@@ -290,7 +290,10 @@ function stillHeld(finding: Finding): string[] {
     nodes.length === 0 ? [] : [`${nodesText(nodes, trail.nodes)} ${text}`];
   return [
     ...about(certain, 'still had a copy'),
-    ...about(doubtful, 'had received the write, but may have discarded it, which only a log could show'),
+    ...about(
+      doubtful,
+      'had received the write, but may have discarded it from memory, which faultline cannot see',
+    ),
     ...inFiles,
   ];
 }
