@@ -138,6 +138,18 @@ describe(title, options, () => {
     },
   );
 
+  it('neither begins nor ends a stall while debug runs a command', async () => {
+    const fault = '{at: 0.25, for: 2, fault: stall, site: rewrite_set, duration: 1s, crash: kill}';
+    writeFileSync(`${user.dir}/crashing.yaml`, `- ${fault}`);
+    const { run } = await user.runJson(`test ./locking.mjs ${LOAD} --schedule ./crashing.yaml -t 3`);
+    const [{ atMs }] = stallsOf(run);
+    for (const seconds of [(atMs - 10) / 1000, (atMs + 10) / 1000]) {
+      const command = ['--exec', 'n1', '--', 'sh', '-c', 'sleep 2; echo survived'];
+      const { stdout, stderr } = await user.runHere(['debug', run, '--at', String(seconds), ...command]);
+      expect(stdout, stderr).toContain('survived');
+    }
+  });
+
   it('waits at as many rare sites as siteCount says', async () => {
     const callsWith = async (count) => {
       const fault = `{at: 0.5, for: 1, fault: stall, site: rewrite_set, siteCount: ${count}, duration: 1ms}`;

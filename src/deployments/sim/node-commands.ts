@@ -54,6 +54,7 @@ export class SimNodeCommands implements NodeCommands {
     for (const node of world.nodes) if (process.isDying(node)) process.end(node);
     disk.disarm(world.nodes);
     this.#system.stepWatcher?.stop();
+    this.#system.stalls?.freeze();
   }
 
   #run(command: NodeCommand): Promise<CommandEnd> {

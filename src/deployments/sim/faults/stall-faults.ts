@@ -50,6 +50,7 @@ export class SimStallFaults implements StallFaults, CallWatch {
   readonly #works: string[] = [];
   #aftermath = { work: '', untilNs: -1 };
   readonly #armed: Armed[] = [];
+  #isFrozen = false;
 
   constructor(world: SimWorld, isStarting: (node: NodeId) => boolean) {
     this.#world = world;
@@ -86,6 +87,11 @@ export class SimStallFaults implements StallFaults, CallWatch {
   arm(fault: ThreadStall): Effect {
     this.#armed.push({ fault, waiting: fault.sites, hits: [], crashed: [], ends: new Map() });
     return { count: 0, evidence: {} };
+  }
+
+  /** From now on, no stall begins, and none runs out. */
+  freeze(): void {
+    this.#isFrozen = true;
   }
 
   heal(): Crashes {
@@ -126,6 +132,7 @@ export class SimStallFaults implements StallFaults, CallWatch {
   }
 
   dueStall(process: Process, site: CallSite, when: ThreadStall['when']): ReturnType<CallWatch['dueStall']> {
+    if (this.#isFrozen) return undefined;
     const armed = this.#armed.find(
       ({ fault, waiting }) =>
         fault.when === when &&
@@ -164,7 +171,9 @@ export class SimStallFaults implements StallFaults, CallWatch {
       if (crashes) this.#crash(armed, machine);
       else if (cause === undefined) release();
     };
-    const event = this.#world.callLater(process, Math.round(durationMs * NS_PER_MS), () => end());
+    const event = this.#world.callLater(process, Math.round(durationMs * NS_PER_MS), () => {
+      if (!this.#isFrozen) end();
+    });
     ends.set(end, machine.id);
   }
 
