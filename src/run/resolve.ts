@@ -336,7 +336,7 @@ async function consistencyModels(
   catalog: Catalog,
 ): Promise<readonly string[]> {
   if (given.length === 0 || (await catalog.workload(choice)).transactional) return given;
-  const message = `--consistency-models is for transactions, and the workload "${choice.workload}" has none`;
+  const message = `the workload "${choice.workload}" has no checker that takes --consistency-models`;
   throw new BadInputError('bad-option', message);
 }
 
