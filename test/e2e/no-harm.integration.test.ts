@@ -26,6 +26,24 @@ describe("the user's own server", () => {
     expect(stderr).toContain(`port ${port} of node n1 is already in use`);
     expect(exitCode).toBe(254);
   });
+
+  it.each([
+    [1, false],
+    [2, true],
+  ])(
+    'on 127.0.0.1 rejects a local run only if replicas use its port: %i nodes',
+    async (nodes, isRejected) => {
+      const own = createServer((_, response) => response.end());
+      onTestFinished(() => void own.close());
+      await once(own.listen(0, '127.0.0.1'), 'listening');
+      const { port } = own.address();
+      const { exitCode, stderr } = await project([port]).run(
+        `test ./t.mjs --on local --nodes ${nodes} -t 0.2 --no-report`,
+      );
+      expect(stderr.includes(`listens on 127.0.0.1:${port}`), stderr).toBe(isRejected);
+      expect(exitCode === 254).toBe(isRejected);
+    },
+  );
 });
 
 it.for([

@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { BadInputError } from '../../core/errors.ts';
+import { isOpen } from '../linux/server/process.ts';
 
 const FIRST_NODE = 11;
 const LOCALHOST = '127.0.0.1';
@@ -46,6 +47,24 @@ export async function reserveLoopbackHosts(count: number, alternative: string): 
       `${configured.length}${held === 0 ? '' : `, of which other runs use ${held}`}; add more with ` +
       `"for i in ${added}; do sudo ifconfig lo0 alias 127.0.0.$i up; done", ${alternative}`,
   );
+}
+
+/**
+ * On Linux, the connections of every node come from 127.0.0.1. A replica that takes a peer's address from its
+ * connection would treat the user's own server there as that peer, and may overwrite its data.
+ */
+export async function checkNoFalsePeer(portsByNode: readonly (readonly number[])[]): Promise<void> {
+  if (process.platform !== 'linux') return;
+  for (const port of new Set(portsByNode.flat())) {
+    const isOfReplicas = portsByNode.filter((ports) => ports.includes(port)).length > 1;
+    if (!isOfReplicas || !(await isOpen({ host: LOCALHOST, port }))) continue;
+    throw new BadInputError(
+      'port-in-use',
+      `a server that is not part of the run listens on ${LOCALHOST}:${port}; the nodes connect from that ` +
+        'address, so they might take the server for one of them and overwrite its data; ' +
+        'stop it, change the port, or use --on docker',
+    );
+  }
 }
 
 /** Aliases come first, because the user's own servers listen on 127.0.0.1. */

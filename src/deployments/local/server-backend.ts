@@ -13,7 +13,7 @@ import { installHere } from '../linux/server/install.ts';
 import { portsOf, registerDaemons, serverNodes, serverSpec } from '../linux/server/nodes.ts';
 import { checkPortsFree } from '../linux/server/prepare.ts';
 import { LocalClockFaults } from './clock-faults.ts';
-import { type LoopbackHosts, reserveLoopbackHosts } from './loopback-hosts.ts';
+import { checkNoFalsePeer, type LoopbackHosts, reserveLoopbackHosts } from './loopback-hosts.ts';
 
 export class LocalServerBackend implements NodeBackend {
   readonly nodes: ReadonlyMap<NodeId, NodeRunner>;
@@ -45,6 +45,7 @@ export class LocalServerBackend implements NodeBackend {
         spec.nodes.map((node, i) => ({ node, host: loopback.hosts[i]! })),
       );
       for (const node of servers) await checkPortsFree(node.id, node.host, portsOf(spec, node));
+      await checkNoFalsePeer(servers.map((node) => portsOf(spec, node)));
       await installHere(spec);
       const faults = spec.needs.includes('clock.skew') ? { clock: await LocalClockFaults.make(spec) } : {};
       return new LocalServerBackend(
