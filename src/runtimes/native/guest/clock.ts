@@ -23,6 +23,11 @@ const TIMER_SLACK_NS = 50_000;
 const LONG_SLEEPS = { seedRatio: 0.5, belowNs: 100_000, lastsNs: NS_PER_MS } as const;
 /** A fault can move the wall clock past a deadline at any time. */
 const WALL_CHECK_NS = 100 * NS_PER_MS;
+/**
+ * The wall clocks of successive machines differ by this much even without a clock error. Replicas that start
+ * together and take a random seed from the time would otherwise draw the same election timeouts forever.
+ */
+const MACHINE_OFFSET_NS = 1009;
 const WAIT_NS_MAX = 86_400 * NS_PER_S;
 
 /** On the monotonic clock, or on the wall clock since `EPOCH_S`. */
@@ -57,12 +62,12 @@ export class GuestClock {
 
   /** Call at the start of each event. */
   catchUp(): void {
-    const { clock } = this.#process.machine;
+    const { clock, index } = this.#process.machine;
     const { nowNs } = this.#world;
     this.monotonicNs = Math.max(this.monotonicNs, this.#worldNs());
     const offsetMs = clock.wallMs(nowNs) - Clock.EPOCH_MS - clock.monotonicMs(nowNs);
     // In whole milliseconds, because the rounding errors of the difference would make the clock jitter.
-    this.wallOffsetNs = Math.round(offsetMs) * NS_PER_MS - UPTIME_NS;
+    this.wallOffsetNs = Math.round(offsetMs) * NS_PER_MS + index * MACHINE_OFFSET_NS - UPTIME_NS;
   }
 
   #worldNs(): number {
