@@ -24,8 +24,9 @@ require('node:http').createServer(async ({ method, url }, response) => {
   if (key === 'status') return response.end(JSON.stringify({ id, leader: isMember() ? 'n2' : 'n20' }));
   if (key === 'join' || key === 'typo') return response.writeHead(404).end('no such route');
   if (!leads()) return response.writeHead(421).end('ask the leader');
+  if (url.endsWith('?slowly')) await new Promise((resolve) => setTimeout(resolve, 300));
   sets[key] ??= [];
-  if (method === 'POST') sets[key].push(Number(value));
+  if (method === 'POST') sets[key].push(parseInt(value));
   response.end(JSON.stringify([...new Set(sets[key])]));
 }).listen(8080, host);`;
 
@@ -80,6 +81,15 @@ it.each([
   const { exitCode, output } = await run({ ...FORMATION, leader });
   expect(output).toMatch(message);
   expect(exitCode).toBe(254);
+});
+
+it('sends no request to a follower while no node leads', async () => {
+  const options = '--nemesis kill --nemesis-targets n2 --nemesis-interval 0.3';
+  const http = { add: 'POST /{key}/{value}?slowly' };
+  const { history } = await run({ ...FORMATION, leader: BY_REQUEST, followLeader: true }, options, http);
+  const ends = history().filter(({ process, type }) => process !== 'nemesis' && type !== 'invoke');
+  expect(ends.map(({ type }) => type)).toContain('info');
+  expect(new Set(ends.map(({ node }) => node))).toEqual(new Set(['n2']));
 });
 
 it('isolates only followers if a partition is aimed at them', async () => {

@@ -93,6 +93,7 @@ export class ServerAccess {
   readonly #tests: ExistingTests | undefined;
   readonly #lines = new Map<NodeId, string[]>();
   readonly #clientErrors = new Set<string>();
+  #lastLeader: NodeId | undefined;
   #isSetUp = false;
   #isClosed = false;
 
@@ -165,12 +166,14 @@ export class ServerAccess {
 
   /**
    * A deposed leader may not know it yet, and what it acknowledges then is worth testing. The clients are
-   * therefore spread over all nodes that claim to lead.
+   * therefore spread over all nodes that claim to lead. While none does, they use the last one, because a
+   * follower may serve stale reads by design.
    */
   #leaderFor(home: NodeId): NodeId | undefined {
     const ids = this.#clientNodes.map(({ id }) => id);
     const leaders = this.cluster!.leaders().filter((id) => ids.includes(id));
-    return leaders[ids.indexOf(home) % leaders.length];
+    this.#lastLeader = leaders[ids.indexOf(home) % leaders.length] ?? this.#lastLeader;
+    return this.#lastLeader;
   }
 
   /** Resolves when the load can begin. Throws a `FaultlineError` that says why it cannot. */
