@@ -44,7 +44,13 @@ function untested({ scenario, history, faults, evidence }: RunRecord): UntestedF
   if (longest === undefined) return undefined;
   const faultMs = Math.round(lengthMs(longest));
   const command = holdingCommand(scenario, longest, faultMs);
-  return { isDeclared: declaresLeader, faultMs, ...(isLeaderless && { isLeaderless }), command };
+  return {
+    isDeclared: declaresLeader,
+    faultMs,
+    ...(isLeaderless && { isLeaderless }),
+    ...(scenario.on === 'local' && { sharesSourceAddress: true }),
+    command,
+  };
 }
 
 function hitsLeader({ nodes, atMs }: FaultRecord, { node, fromMs, untilMs }: LeaderPeriod): boolean {

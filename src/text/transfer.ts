@@ -1,6 +1,7 @@
 /** How a simulated failure has fared on a real deployment, as console text and as JSON. */
 
 import path from 'node:path';
+import { mergedFailoverNotes, whyNoFailover } from '../core/failover/summary.ts';
 import type { TransferForm } from '../core/scenario.ts';
 import { type SeedsSummary, summarizeRuns } from '../views/seeds-summary.ts';
 import { leadingRun, type RealRun, type Transfer, transferVerdict } from '../views/transfer.ts';
@@ -65,6 +66,9 @@ function caveats({ runs, failure, isObservable }: Transfer): string[] {
     return [`Only the simulator can detect ${failure.type}, so a real run can only fail in another way.`];
   if (unknown === runs.length)
     return ['No run reached a verdict, so this result says nothing about the bug.'];
+  const { untestedFailover } = mergedFailoverNotes(runs.map(({ run }) => run.result));
+  if (untestedFailover !== undefined)
+    return [`No run had a failover: ${whyNoFailover(untestedFailover)}.`, 'That does not rule the bug out.'];
   return [
     'That does not rule the bug out: the simulator can choose a timing that is rare in real runs, and ' +
       'clocks that differ between nodes. For more runs, raise --test-count.',

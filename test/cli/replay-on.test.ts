@@ -70,6 +70,21 @@ it.each([
   expect(await suggestedDeployment({ ...failure, scenario }, catalog)).toBe(name);
 });
 
+it.each([
+  [true, 'netns'],
+  [false, 'local'],
+])(
+  'prefers namespaces for replicas that have a leader, if they are available: %s',
+  async (available, name) => {
+    const spy = vi.spyOn((await catalog.find('deployment', 'netns')).plugin, 'available');
+    spy.mockResolvedValue({ available });
+    onTestFinished(() => spy.mockRestore());
+    const failure = await failureWith('kill');
+    const scenario = { ...failure.scenario, target: 'etcd', workload: 'register' };
+    expect(await suggestedDeployment({ ...failure, scenario }, catalog)).toBe(name);
+  },
+);
+
 it('keeps the drawn settings and the whole recovery, and drops what only the simulator has', async () => {
   const known = await failureWith('kill');
   const simulated = {

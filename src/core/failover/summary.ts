@@ -15,6 +15,8 @@ export interface UntestedFailover {
   readonly faultMs: number;
   /** No node ever claimed to lead. */
   readonly isLeaderless?: true;
+  /** The nodes ran on `local`, where all their connections come from one address. */
+  readonly sharesSourceAddress?: true;
   /** A command that holds a fault for longer. */
   readonly command: string;
 }
@@ -49,10 +51,17 @@ export function failoverText({ count, shortestMs, longestMs }: FailoverSummary):
   return `${counted(count, 'failover')}, ${shortest === longest ? longest : `${from} to ${longest}`}`;
 }
 
-export function untestedFailoverText({ faultMs, isLeaderless, command }: UntestedFailover): string {
-  const why = isLeaderless
-    ? 'no node ever claimed to lead; check how the target finds its leader, and run'
-    : `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; ` +
-      'it may have been too short, or have come before the nodes knew each other; to try again, run';
-  return `failover was not tested: ${why}: ${command}`;
+export function untestedFailoverText(untested: UntestedFailover): string {
+  return `failover was not tested: ${whyNoFailover(untested)}; to try again, run: ${untested.command}`;
+}
+
+export function whyNoFailover({ faultMs, isLeaderless, sharesSourceAddress }: UntestedFailover): string {
+  if (isLeaderless) return 'no node ever claimed to lead; check how the target finds its leader';
+  const ofFault =
+    `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; it may ` +
+    'have been too short, have cut off too many nodes, or have come before the nodes knew each other';
+  const ofAddress =
+    '; also, on local every connection comes from 127.0.0.1, so if the logs show a peer at that address, ' +
+    'use --on netns or --on docker';
+  return ofFault + (sharesSourceAddress ? ofAddress : '');
 }

@@ -10,6 +10,7 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import { isShrunk } from '../../core/scenario.ts';
 import { isFault } from '../../rca/planned-faults.ts';
 import { capabilitiesOf, checkDeployment, type TargetDeployment } from '../../run/capabilities.ts';
+import { reportsLeader } from '../../target/server-target.ts';
 import { nemesesOf } from '../recheck.ts';
 
 /** These need no other machines. The simplest comes first. */
@@ -81,7 +82,9 @@ export async function checkFaults(run: Planned, deployment: Deployment, catalog:
 /** A deployment on the user's own machine that can run the failure, if there is one. */
 export async function suggestedDeployment(run: Planned, catalog: Catalog): Promise<string | undefined> {
   const { plugin: target } = await catalog.target(run.scenario.target);
-  for (const name of SUGGESTED) {
+  // On `local`, replicas may not find each other, because all connections come from one address.
+  const isReplicated = target.kind === 'server' && reportsLeader(target);
+  for (const name of new Set([...(isReplicated ? ['netns'] : []), ...SUGGESTED])) {
     const { plugin } = await catalog.find('deployment', name);
     // Namespaces need root, but they run this machine's programs, which a container may lack.
     if (name === 'netns' && !(target.kind === 'server' && (await plugin.available()).available)) continue;
