@@ -572,8 +572,8 @@ describe('a value whose longer names shift the timing', () => {
     expect(cause.steps.steps.find(({ kind }) => kind === 'result').atMs * 1e6).toBeCloseTo(
       shown.history.timeNsAt(shown.history.pairOf(0)),
     );
-    expect(cause.conclusion[1]).toContain('acknowledged "add 11" on key 0');
-    expect(cause.conclusion.at(-2)).toMatch(/^This describes a replay that writes 11 in place of 9,/);
+    expect(cause.conclusion[2]).toContain('acknowledged "add 11" on key 0');
+    expect(cause.conclusion[0]).toMatch(/^This describes a replay that writes 11 in place of 9,/);
     expect(cause.conclusion.at(-1)).toContain('lacks element 11');
     expect(shown.results.flatMap(({ anomalies }) => anomalies).map(({ message }) => message)).toContain(
       cause.anomaly,

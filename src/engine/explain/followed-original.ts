@@ -54,8 +54,8 @@ export async function followOriginal(
   const named = (text: string): string => (variant ? `a variant of ${text}` : text);
   const cause = {
     ...own,
-    // The sentences are quoted without the summary, and the last one must say what the clients saw.
-    ...(variant && { conclusion: own.conclusion.toSpliced(-1, 0, variantSentence(variant)) }),
+    // The sentences are quoted without the summary, so they must say themselves which run they describe.
+    ...(variant && { conclusion: [variantSentence(variant), ...own.conclusion] }),
     isUnshrunk: true as const,
     summary: `The conclusion describes ${named(change ? recordedRunText(original) : EXACT_REPLAY)}, without shrinking.`,
     ...(replay.anomaly!.advice && { advice: replay.anomaly!.advice }),
@@ -99,8 +99,9 @@ async function followedOrVariant(
 function variantSentence({ write, value }: Variant): string {
   const [old, renamed] = [write.value, value].map((each) => clipped(JSON.stringify(each), VALUE_CHARS_MAX));
   return (
-    `This describes a replay that writes ${renamed} in place of ${old}, because ${old} could not be ` +
-    `followed; the run that wrote ${old} has the same anomaly, but its times may differ.`
+    `This describes a replay that writes ${renamed} in place of ${old}, since faultline finds copies by ` +
+    `swapping a value for an unused one of the same length, and ${old} had none. The run that wrote ${old} ` +
+    'has the same anomaly, but its times may differ.'
   );
 }
 
