@@ -25,6 +25,7 @@ require('node:http').createServer(async ({ method, url }, response) => {
   if (key === 'join' || key === 'typo') return response.writeHead(404).end('no such route');
   if (!leads()) return response.writeHead(421).end('ask the leader');
   if (url.endsWith('?slowly')) await new Promise((resolve) => setTimeout(resolve, 300));
+  if (process.env.RESIGNS && method === 'POST') console.log('now FOLLOWING');
   sets[key] ??= [];
   if (method === 'POST') sets[key].push(parseInt(value));
   response.end(JSON.stringify([...new Set(sets[key])]));
@@ -90,6 +91,16 @@ it('sends no request to a follower while no node leads', async () => {
   const ends = history().filter(({ process, type }) => process !== 'nemesis' && type !== 'invoke');
   expect(ends.map(({ type }) => type)).toContain('info');
   expect(new Set(ends.map(({ node }) => node))).toEqual(new Set(['n2']));
+});
+
+it('sends no request to a former leader that has become a follower', async () => {
+  const leader = { log: 'LEADING', until: 'FOLLOWING' };
+  const fields = { ...FORMATION, leader, followLeader: true, environment: { RESIGNS: 'yes' } };
+  const { history } = await run(fields);
+  expect(history().findLast(({ type }) => type !== 'invoke')).toMatchObject({
+    type: 'fail',
+    error: 'not-leader',
+  });
 });
 
 it('isolates only followers if a partition is aimed at them', async () => {

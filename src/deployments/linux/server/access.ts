@@ -29,7 +29,7 @@ import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
 import { logTail, retainLine } from '../../server/exit-reason.ts';
 import { LeaderProbe } from '../../server/leader-probe.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
-import { REQUEST_POLLING, RoleWatcher, UNKNOWN_ROLE } from '../../server/role-watcher.ts';
+import { FOLLOWER_ROLE, REQUEST_POLLING, RoleWatcher, UNKNOWN_ROLE } from '../../server/role-watcher.ts';
 import { type ControlClock, NoResponseError, REAL_CLOCK, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
 import type { ClientLauncher } from './client-process.ts';
@@ -152,9 +152,11 @@ export class ServerAccess {
       );
     };
     const isFollowing = this.cluster?.declaration.followLeader && balancerHost === undefined && !this.#tests;
+    // A follower may serve stale reads by design.
+    const isFollower = (node: NodeId): boolean => this.roles.roleOf(node) === FOLLOWER_ROLE;
     const client: ServerClientProcess = new ServerClientProcess({
       node: balancerHost === undefined ? nodeId : undefined,
-      ...(isFollowing && { route: () => this.#leaderFor(nodeId) }),
+      ...(isFollowing && { route: () => this.#leaderFor(nodeId), isFollower }),
       open,
       isOutside: this.#options.isOutside,
       errors: target.errors ?? {},
@@ -166,8 +168,7 @@ export class ServerAccess {
 
   /**
    * A deposed leader may not know it yet, and what it acknowledges then is worth testing. The clients are
-   * therefore spread over all nodes that claim to lead. While none does, they use the last one, because a
-   * follower may serve stale reads by design.
+   * therefore spread over all nodes that claim to lead. While none does, they stay with the last one.
    */
   #leaderFor(home: NodeId): NodeId | undefined {
     const ids = this.#clientNodes.map(({ id }) => id);

@@ -16,6 +16,8 @@ export interface ServerClientOptions {
   readonly node: NodeId | undefined;
   /** The node for the next operation. The client stays where it is if there is none. */
   readonly route?: () => NodeId | undefined;
+  /** With `route`: whether the node is a follower, and must get no requests. */
+  readonly isFollower?: (node: NodeId) => boolean;
   readonly open: (node: NodeId | undefined) => AsyncClient | Promise<AsyncClient>;
   /** Whether the node is rejoining its cluster, and must get no requests yet. */
   readonly isOutside?: ((node: NodeId) => boolean) | undefined;
@@ -82,6 +84,8 @@ export class ServerClientProcess implements Client {
     this.#node = node;
     if (node !== undefined && this.#options.isOutside?.(node))
       return { type: 'fail', error: 'connection-refused', message: `${node} has not joined the cluster yet` };
+    if (node !== undefined && this.#options.isFollower?.(node))
+      return { type: 'fail', error: 'not-leader', message: 'not sent, because no node claims to lead' };
     try {
       this.#client ??= Promise.resolve(this.#options.open(node));
       client = await this.#client;
