@@ -48,9 +48,13 @@ function untested({ scenario, history, faults, evidence }: RunRecord): UntestedF
     isDeclared: declaresLeader,
     faultMs,
     ...(isLeaderless && { isLeaderless }),
-    ...(scenario.on === 'local' && { sharesSourceAddress: true }),
+    ...(sharesSourceAddress(scenario) && { sharesSourceAddress: true }),
     command,
   };
+}
+
+function sharesSourceAddress({ on }: Scenario): boolean {
+  return on === 'local' && process.platform === 'linux';
 }
 
 function hitsLeader({ nodes, atMs }: FaultRecord, { node, fromMs, untilMs }: LeaderPeriod): boolean {
@@ -65,6 +69,7 @@ function holdingCommand(scenario: Scenario, { nemesis }: FaultRecord, faultMs: n
     pace: 'failover',
     // If a held fault has brought no failover, it may have come before the nodes had discovered each other.
     ...(scenario.pace === 'failover' && { loadDelayS: Math.max(DISCOVERY_S, scenario.loadDelayS ?? 0) }),
+    ...(scenario.pace === 'failover' && sharesSourceAddress(scenario) && { on: 'netns' }),
     timeLimitS: Math.max(HOLD_S_MAX, 2 * Math.ceil(faultMs / 1000)),
     // The scenario names a user's nemesis by its file.
     nemeses: scenario.nemeses.includes(nemesis) ? [nemesis] : scenario.nemeses,

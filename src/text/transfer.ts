@@ -45,7 +45,7 @@ export function realRunLine({ form, outcome, reason, run }: RealRun, number: num
     faults.length === 0 ? '' : `, ${effective.length} of ${plural(faults.length, 'fault')} took effect`;
   return labelled(
     `run ${number}`,
-    `${OUTCOMES[outcome]} (form ${form}${effect})${reason ? `: ${reason}` : ''}`,
+    `${OUTCOMES[outcome]} (with --form ${form}${effect})${reason ? `: ${reason}` : ''}`,
   );
 }
 

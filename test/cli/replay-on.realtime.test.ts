@@ -20,6 +20,8 @@ it('counts the real runs that fail in the same way', async () => {
   });
   const { reproduce } = JSON.parse(user.read('runs/latest/result.json'));
   expect(reproduce).toContain(`replay runs/${user.runs()[0]} --on local --form plan`);
+  const { stdout } = await user.run(`replay ${simulated.run} --on local --test-count 1`);
+  expect(stdout).toContain(`faultline explain runs/${user.runs()[0]}\n`);
 });
 
 nightly(() => {

@@ -15,6 +15,7 @@ import { FILES } from '../../store/run-directory.ts';
 import { standsForRun } from '../../store/run-list.ts';
 import { displayPath } from '../../text/format.ts';
 import { caseOfRun, incompleteCase } from '../../text/results/case.ts';
+import { nextStepLines } from '../../text/run.ts';
 import {
   realRunLine,
   summarizeTransfer,
@@ -22,7 +23,7 @@ import {
   transferLines,
   transferSummary,
 } from '../../text/transfer.ts';
-import { leadingRun, transferVerdict } from '../../views/transfer.ts';
+import { leadingRun, type Transfer, transferVerdict } from '../../views/transfer.ts';
 import type { Command } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { hostsInput } from '../options/host-options.ts';
@@ -49,7 +50,7 @@ export const replayOn: Command = async (options, session) => {
     contextOf(session),
   );
   const leading = leadingRun(result);
-  terminal.print([...transferLines(result, terminal.paint), ...(leading ? endingLines(leading) : [])]);
+  terminal.print([...transferLines(result, terminal.paint), ...closingLines(result)]);
   const cases = result.runs.map(({ run, form }, i) => ({
     ...caseOfRun(run),
     name: `run ${i + 1} (${form})`,
@@ -62,6 +63,15 @@ export const replayOn: Command = async (options, session) => {
     summary: summarizeTransfer(result),
   };
 };
+
+/** For a real run, `explain` would search the simulator again, and might find another cause. */
+function closingLines(result: Transfer): string[] {
+  const leading = leadingRun(result);
+  if (leading === undefined) return [];
+  const isConfirmed = result.runs.some(({ outcome }) => outcome === 'same');
+  const hasSourceRun = !isReproductionFile(result.source);
+  return isConfirmed && hasSourceRun ? nextStepLines(leading, result.source) : endingLines(leading);
+}
 
 function givenForm(options: Options): TransferForm | undefined {
   const given = options.text('form');

@@ -57,11 +57,13 @@ export function untestedFailoverText(untested: UntestedFailover): string {
 
 export function whyNoFailover({ faultMs, isLeaderless, sharesSourceAddress }: UntestedFailover): string {
   if (isLeaderless) return 'no node ever claimed to lead; check how the target finds its leader';
-  const ofFault =
-    `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; it may ` +
-    'have been too short, have cut off too many nodes, or have come before the nodes knew each other';
   const ofAddress =
-    '; also, on local every connection comes from 127.0.0.1, so if the logs show a peer at that address, ' +
-    'use --on netns or --on docker';
-  return ofFault + (sharesSourceAddress ? ofAddress : '');
+    'on local every connection comes from 127.0.0.1, so nodes that learn addresses from connections, such ' +
+    'as Redis replicas, cannot find each other (--on netns or --on docker avoids that); otherwise ';
+  return (
+    `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; ` +
+    (sharesSourceAddress ? ofAddress : '') +
+    'the fault may have been too short, have cut off too many nodes, or have come before the nodes knew ' +
+    'each other'
+  );
 }

@@ -62,7 +62,7 @@ export async function checkNoFalsePeer(portsByNode: readonly (readonly number[])
       'port-in-use',
       `a server that is not part of the run listens on ${LOCALHOST}:${port}; the nodes connect from that ` +
         'address, so they might take the server for one of them and overwrite its data; ' +
-        'stop it, change the port, or use --on docker',
+        'stop it, change the port, or use --on netns or --on docker',
     );
   }
 }
