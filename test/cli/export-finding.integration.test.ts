@@ -76,7 +76,7 @@ describe('an exported finding', { timeout: 300_000 }, () => {
     for (const text of [TOKEN, PASSWORD, user.dir, '<img', 'planted']) expect(all).not.toContain(text);
     for (const text of ['| forgetful | 1.2.3 | npm |', 'POST /add/', 'faultline test shrunk.json'])
       expect(user.read('out/FINDING.md')).toContain(text);
-    expect(user.read('out/FINDING.md')).toMatch(/## Conclusion\n\nEarlier /);
+    expect(user.read('out/FINDING.md')).toMatch(/## Conclusion\n\n.* following cause\.\n\nEarlier /);
     expect(user.read('out/FINDING.md')).toMatch(
       /^# .* without any fault, with the npm package forgetful 1\.2\.3\n/,
     );
