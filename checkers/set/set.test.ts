@@ -31,7 +31,7 @@ describe('set', () => {
     const context = contextOf({ faults: [faultOf(500, 1500)] });
     const [anomaly] = checker().check(historyOf([...adds, op('read', [], 3000)]), context).anomalies;
     expect(anomaly.extent).toMatch(
-      /, 1 of them before the first fault, 1 of them after a fault was healed\.$/,
+      /lacks 3 elements, .*, 1 of them before the first fault, 1 of them after a fault was healed\.$/,
     );
   });
 

@@ -64,12 +64,14 @@ function hitsLeader({ nodes, atMs }: FaultRecord, { node, fromMs, untilMs }: Lea
 /** The scenario's system and load, with one held fault in place of its own faults. */
 function holdingCommand(scenario: Scenario, { nemesis }: FaultRecord, faultMs: number): string {
   const { schedule: _schedule, quiet: _quiet, transfer: _transfer, ...system } = sharedByRounds(scenario);
+  const wasHeld = scenario.pace === 'failover';
   return reproduceCommand({
     ...system,
     pace: 'failover',
     // If a held fault has brought no failover, it may have come before the nodes had discovered each other.
-    ...(scenario.pace === 'failover' && { loadDelayS: Math.max(DISCOVERY_S, scenario.loadDelayS ?? 0) }),
-    ...(scenario.pace === 'failover' && sharesSourceAddress(scenario) && { on: 'netns' }),
+    ...(wasHeld && { loadDelayS: Math.max(DISCOVERY_S, scenario.loadDelayS ?? 0) }),
+    // On `local`, the nodes may never discover each other, so a longer fault alone may not help.
+    ...(wasHeld && sharesSourceAddress(scenario) && { on: 'netns' }),
     timeLimitS: Math.max(HOLD_S_MAX, 2 * Math.ceil(faultMs / 1000)),
     // The scenario names a user's nemesis by its file.
     nemeses: scenario.nemeses.includes(nemesis) ? [nemesis] : scenario.nemeses,

@@ -1,6 +1,6 @@
 /**
  * While two leaders accept updates, each lacks the updates of the other, and a read cannot show which of them
- * will be lost. The recovery period therefore begins anew when one of those leaders steps down.
+ * will be lost. The recovery period therefore restarts when one of those leaders steps down.
  */
 import type { LedRun } from '../core/failover/failovers.ts';
 import { type Rivalry, rivalriesAfterFault } from '../core/failover/rivalry.ts';
@@ -20,7 +20,7 @@ export function stepDownLimitS(recoveryS: number): number {
   return Math.max(recoveryS, Math.min(WAIT_MAX.periods * recoveryS, WAIT_MAX.seconds));
 }
 
-/** Undefined if the final reads may begin at `nowMs`. */
+/** The longest wait that two leaders require, or undefined if the final reads may start at `nowMs`. */
 export function stepDownWaitOf(run: LedRun, recoveryS: number, nowMs: number): StepDownWait | undefined {
   const limitMs = lastHealMs(run.faults) + 1000 * stepDownLimitS(recoveryS);
   const waits = rivalriesAfterFault(run).map((rivalry) => {

@@ -1,4 +1,4 @@
-/** A run in which a former leader goes on accepting updates beside its successor. */
+/** A run in which a former leader continues to accept updates beside its successor. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';

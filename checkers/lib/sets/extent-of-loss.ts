@@ -19,7 +19,7 @@ export function extentOfLoss(
   return `The read lacks ${adds.length} elements, all added${where} ${period}${outsideFaults(endsMs, faults)}.`;
 }
 
-/** How many of these times precede all faults, and how many follow a fault without falling into another. */
+/** The clauses that count the times before the first fault, and the later ones outside all faults. */
 function outsideFaults(timesMs: readonly number[], faults: readonly FaultRecord[]): string {
   if (faults.length === 0) return '';
   const calm = timesMs.filter((ms) =>

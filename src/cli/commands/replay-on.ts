@@ -23,6 +23,7 @@ import {
   transferLines,
   transferSummary,
 } from '../../text/transfer.ts';
+import type { RecordedRun } from '../../views/seed.ts';
 import { leadingRun, type Transfer, transferVerdict } from '../../views/transfer.ts';
 import type { Command } from '../command.ts';
 import { contextOf } from '../context.ts';
@@ -50,7 +51,10 @@ export const replayOn: Command = async (options, session) => {
     contextOf(session),
   );
   const leading = leadingRun(result);
-  terminal.print([...transferLines(result, terminal.paint), ...closingLines(result)]);
+  terminal.print([
+    ...transferLines(result, terminal.paint),
+    ...(leading ? closingLines(result, leading) : []),
+  ]);
   const cases = result.runs.map(({ run, form }, i) => ({
     ...caseOfRun(run),
     name: `run ${i + 1} (${form})`,
@@ -64,10 +68,11 @@ export const replayOn: Command = async (options, session) => {
   };
 };
 
-/** For a real run, `explain` would search the simulator again, and might find another cause. */
-function closingLines(result: Transfer): string[] {
-  const leading = leadingRun(result);
-  if (leading === undefined) return [];
+/**
+ * If a real run has confirmed the failure, the next command explains the simulated run. For the real run,
+ * `explain` would search the simulator again, and might find another cause.
+ */
+function closingLines(result: Transfer, leading: RecordedRun): string[] {
   const isConfirmed = result.runs.some(({ outcome }) => outcome === 'same');
   const hasSourceRun = !isReproductionFile(result.source);
   return isConfirmed && hasSourceRun ? nextStepLines(leading, result.source) : endingLines(leading);

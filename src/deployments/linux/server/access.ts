@@ -152,7 +152,7 @@ export class ServerAccess {
       );
     };
     const isFollowing = this.cluster?.declaration.followLeader && balancerHost === undefined && !this.#tests;
-    // A follower may serve stale reads by design.
+    // A follower may serve stale reads by design, so a request to it could cause a false alarm.
     const isFollower = (node: NodeId): boolean => this.roles.roleOf(node) === FOLLOWER_ROLE;
     const client: ServerClientProcess = new ServerClientProcess({
       node: balancerHost === undefined ? nodeId : undefined,
@@ -168,7 +168,7 @@ export class ServerAccess {
 
   /**
    * A deposed leader may not know it yet, and what it acknowledges then is worth testing. The clients are
-   * therefore spread over all nodes that claim to lead. While none does, they stay with the last one.
+   * therefore spread over all nodes that claim to lead. If no node does, they use the last leader.
    */
   #leaderFor(home: NodeId): NodeId | undefined {
     const ids = this.#clientNodes.map(({ id }) => id);

@@ -16,7 +16,7 @@ export interface ServerClientOptions {
   readonly node: NodeId | undefined;
   /** The node for the next operation. The client stays where it is if there is none. */
   readonly route?: () => NodeId | undefined;
-  /** With `route`: whether the node is a follower, and must get no requests. */
+  /** Whether the node that `route` has chosen is a follower, which must get no requests. */
   readonly isFollower?: (node: NodeId) => boolean;
   readonly open: (node: NodeId | undefined) => AsyncClient | Promise<AsyncClient>;
   /** Whether the node is rejoining its cluster, and must get no requests yet. */

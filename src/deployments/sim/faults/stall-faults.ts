@@ -89,7 +89,7 @@ export class SimStallFaults implements StallFaults, CallWatch {
     return { count: 0, evidence: {} };
   }
 
-  /** From now on, no stall begins, and none runs out. */
+  /** After this call, no stall starts, and no active stall ends by itself. */
   freeze(): void {
     this.#isFrozen = true;
   }
