@@ -1,13 +1,18 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Catalog } from '../catalog.ts';
 import { History } from '../core/history/history.ts';
 import { observedFailovers } from './failover-notes.ts';
 import { resolveScenario } from './resolve.ts';
 
+const ISOLATED = process.platform === 'linux' ? 'netns' : 'local';
+
 it.for([
-  [undefined, 'local'],
-  ['failover', process.platform === 'linux' ? 'netns' : 'local'],
-])('leaves local only after a held fault has brought no failover: pace %s', async ([pace, on]) => {
+  [0, undefined, ISOLATED],
+  [1000, undefined, 'local'],
+  [1000, 'failover', ISOLATED],
+])('leaves local for root, or after a held fault: user %s, pace %s', async ([uid, pace, on]) => {
+  const getuid = vi.spyOn(process, 'getuid').mockReturnValue(uid);
+  onTestFinished(() => getuid.mockRestore());
   const input = { target: 'raft', on: 'local', nemeses: ['kill'] };
   const scenario = { ...(await resolveScenario(input, new Catalog())), pace };
   const faults = [{ nemesis: 'kill', nodes: ['n1'], effectCount: 1, atMs: 1000, untilMs: 9000 }];

@@ -70,8 +70,9 @@ function holdingCommand(scenario: Scenario, { nemesis }: FaultRecord, faultMs: n
     pace: 'failover',
     // If a held fault has brought no failover, it may have come before the nodes had discovered each other.
     ...(wasHeld && { loadDelayS: Math.max(DISCOVERY_S, scenario.loadDelayS ?? 0) }),
-    // On `local`, the nodes may never discover each other, so a longer fault alone may not help.
-    ...(wasHeld && sharesSourceAddress(scenario) && { on: 'netns' }),
+    // On `local`, the nodes may never discover each other, so a longer fault alone may not help. `netns`
+    // needs root, so other users try the longer fault first.
+    ...(sharesSourceAddress(scenario) && (wasHeld || process.getuid?.() === 0) && { on: 'netns' }),
     timeLimitS: Math.max(HOLD_S_MAX, 2 * Math.ceil(faultMs / 1000)),
     // The scenario names a user's nemesis by its file.
     nemeses: scenario.nemeses.includes(nemesis) ? [nemesis] : scenario.nemeses,

@@ -59,7 +59,8 @@ export function whyNoFailover({ faultMs, isLeaderless, sharesSourceAddress }: Un
   if (isLeaderless) return 'no node ever claimed to lead; check how the target finds its leader';
   const ofAddress =
     'on local every connection comes from 127.0.0.1, so nodes that learn addresses from connections, such ' +
-    'as Redis replicas, cannot find each other (--on netns or --on docker avoids that); otherwise ';
+    'as Redis replicas, cannot find each other (use --on docker or, as root, --on netns, or configure each ' +
+    'node to announce its {host}); otherwise ';
   return (
     `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; ` +
     (sharesSourceAddress ? ofAddress : '') +
