@@ -66,6 +66,8 @@ interface ExplainedShrunk extends Explained {
 export interface ExplainRequest extends ShrinkRequest {
   /** Receives the cause before shrinking, a name for the run that shows it, and any stored report. */
   onOriginalConclusion?(cause: Explained['cause'], subject: string, report?: string): void;
+  /** The time has ended before a shrunk run was explained. `reached` is the result of shrinking, if any. */
+  onOriginalRemains?(reached: Shrinking | undefined): void;
   /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
   onEarlyConclusion?(explained: ExplainedShrunk): void;
   /** Receives the conclusion that follows shrinking, which is already stored. */
@@ -126,18 +128,22 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     early = await (await investigate(shrinking, session))?.conclude(shrinking, NOT_MEASURED);
     if (early !== undefined) request.onEarlyConclusion?.(early);
   };
+  let reached: Shrinking | undefined;
   const explained = await withShrunk(
     { ...request, share: SHARES.shrinking, recordsFirst: !hasCopies, onOriginal, onInterim },
     context,
-    async (shrinking, session) => (await investigate(shrinking, session))?.run(shrinking) ?? null,
+    async (shrinking, session) => {
+      reached = shrinking;
+      return (await investigate(shrinking, session))?.run(shrinking) ?? null;
+    },
   ).catch(nullIfOutOfTime);
   if (explained !== null) return explained;
-  if (followed !== undefined) return { ...followed, cutoff: cutoffOf(context) };
   const known = {
-    ...(early ?? (await explainUnshrunk(request, context, unshrunk))),
+    ...(followed ?? early ?? (await explainUnshrunk(request, context, unshrunk))),
     cutoff: cutoffOf(context),
   };
-  request.onConclusion?.(known, false);
+  if (followed === undefined) request.onConclusion?.(known, false);
+  if ((followed ?? unshrunk) !== undefined && !known.isEarlier) request.onOriginalRemains?.(reached);
   return known;
 }
 

@@ -37,7 +37,22 @@ it('explain prints and stores the cause although no trial has ended', async () =
   expect(early).toMatch(CAUSE);
   expect(early).toMatch(/The read lacks \d+ elements, all added on n1 from/);
   expect(rest).toContain('recorded calls of the original simulated run');
+  expect(rest).toContain('Shrinking ended before it had found a smaller run.');
+  expect(rest).toMatch(/^for real .* replay \S+ --on \w+$/m);
   expect(JSON.parse(user.read('runs/latest/explanation.json')).diagnosis.stage).toBe('durable');
+});
+
+it('explain says how far it has shrunk the run if it has no time to record the result', async () => {
+  await storeFailure();
+  const { record } = TrialPool.prototype;
+  const spy = vi.spyOn(TrialPool.prototype, 'record').mockImplementation(async function (...args) {
+    const made = await record.apply(this, args);
+    if (this.runs > 0) vi.spyOn(args[1], 'aborted', 'get').mockReturnValue(true);
+    return this.runs > 0 ? null : made;
+  });
+  onTestFinished(() => spy.mockRestore());
+  const { stdout } = await user.runHere('explain latest');
+  expect(stdout).toMatch(/Shrunk to 1 fault.*No smaller run has been explained/s);
 });
 
 it('explain does not pass a replay with a shorter wait off as the original run', async () => {

@@ -13,7 +13,13 @@ import { canRecordCalls, explainRealRun, rerunObstacle } from '../../engine/expl
 import { searchSimulator, simulatorSupport } from '../../engine/explain/simulator-search.ts';
 import { storeCause } from '../../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
-import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
+import {
+  failureOf,
+  isDeterministic,
+  nullIfOutOfTime,
+  reproductionOf,
+  type ShrinkRequest,
+} from '../../engine/shrink.ts';
 import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
 import { suggestedDeployment } from '../../engine/transfer/needs.ts';
 import { anomaliesLike } from '../../run/trial.ts';
@@ -36,7 +42,7 @@ import { suspectLines } from '../../text/explain/suspects.ts';
 import { duration, labelled } from '../../text/format.ts';
 import type { ExplainJson, RealExplainJson } from '../../text/json/failures.ts';
 import { pipeLines } from '../../text/run.ts';
-import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../../text/shrink.ts';
+import { sizeJson, sizeOf, sizeText, strictDiskLines, summaryLine } from '../../text/shrink.ts';
 import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
 import { openRivalryOf, rivalryOf } from '../../views/run-warnings.ts';
@@ -81,8 +87,8 @@ export const explain: Command = async (options, session) => {
   if (!(await isDeterministic(request.stored, contextOf(session))))
     return explainReal(request, runsDirOf(options), session);
   const explained = await explainSimulated(request, session);
-  const { shrinking } = explained;
-  const on = shrinking && (await suggestedDeployment(shrinking.smallest, contextOf(session).catalog));
+  const failing = explained.shrinking?.smallest ?? reproductionOf(request.stored, request.anomaly);
+  const on = await suggestedDeployment(failing, contextOf(session).catalog);
   const forReal = on ? [commandLine('replay', request.stored.dir, ['--on', on], 'for real')] : [];
   session.terminal.print(closingLines(explained, request, forReal));
   return { exitCode: EXIT.invalid, json: jsonOf(explained, request) };
@@ -100,8 +106,14 @@ async function explainSimulated(
   const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
     onOriginalConclusion(cause, subject, report) {
       original = cause;
-      const status = `That describes ${subject}. It is not shrunk yet; Ctrl-C stops shrinking.`;
+      const status = `That describes ${subject}. Shrinking starts now; Ctrl-C stops it.`;
       terminal.print([...causeLines(cause), ...paragraph([status, ...(report ? [reportLine(report)] : [])])]);
+    },
+    onOriginalRemains(reached) {
+      const result = reached ? summaryLine(reached) : 'Shrinking ended before it had found a smaller run.';
+      terminal.print(
+        paragraph([result, 'No smaller run has been explained, so the conclusion above stands.']),
+      );
     },
     onEarlyConclusion({ cause, report, shrinking: { smallest, pairs } }) {
       const size = sizeText(sizeOf(smallest, pairs));
