@@ -12,6 +12,7 @@ import { asAuxiliary, unknownIfVacuous } from '../core/verdict/examined.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
+import { withoutUnconfirmedReads } from './excuses/unconfirmed-reads.ts';
 
 /** Search steps before a checker gives up with "unknown". */
 export const STEPS_MAX = 20_000_000;
@@ -42,7 +43,11 @@ export function runCheckers(
   };
   const hasMainChecker = checkers.some(({ isAuxiliary }) => !isAuxiliary);
   return checkers.map((checker) => {
-    const own = checkSafely(checker, () => withServingNodes(checker.check(history, context), history));
+    const check = (checked: History): CheckResult =>
+      checkSafely(checker, () => withServingNodes(checker.check(checked, context), checked));
+    const own = evidence?.followsLeader
+      ? withoutUnconfirmedReads(check(history), history, evidence.leaderships ?? [], check)
+      : check(history);
     return checker.isAuxiliary && hasMainChecker ? asAuxiliary(own) : own;
   });
 }

@@ -155,7 +155,8 @@ export interface Examined {
   readonly isSituational?: boolean;
 }
 
-export type ExcuseCode = 'held-up' | 'blocked-connection' | 'starvation' | 'warm-up' | 'missed-recovery';
+export type ExcuseCode =
+  'held-up' | 'blocked-connection' | 'starvation' | 'warm-up' | 'missed-recovery' | 'unconfirmed-reads';
 
 /** Anomalies that prove nothing against the system, because a circumstance of the run explains them. */
 export interface Excused {

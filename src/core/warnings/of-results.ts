@@ -1,14 +1,13 @@
 /** The warnings that the checks of a run have given. */
 import type { CheckResult, Verdict } from '../verdict/verdict.ts';
-import { type Warning, warning, warningsIn } from './warning.ts';
+import { accompaniesFailure, type Warning, warning, warningsIn } from './warning.ts';
 
 /** The name of the result that says when power failures have tested little. */
 export const UNSYNCED_DATA = 'unsynced-data';
 
-/** An invalid verdict has none, because a weak test does not weaken a proven anomaly. */
+/** An invalid verdict drops most of them, because a weak test does not weaken a proven anomaly. */
 export function checkerWarnings(valid: Verdict, results: readonly CheckResult[]): Warning[] {
-  if (valid === false) return [];
-  const all = results.flatMap(warningsIn);
+  const all = results.flatMap(warningsIn).filter((each) => valid !== false || accompaniesFailure(each));
   return [...new Map(all.map((each) => [each.message, each])).values()];
 }
 

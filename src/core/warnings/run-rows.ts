@@ -65,6 +65,10 @@ export const RUN_WARNINGS = {
   },
   'refuted-leader': { accompaniesFailure: true, text: (data: RefutedClaim) => refutedClaimText(data) },
   'rival-leaders': { accompaniesFailure: true, text: (data: ReportedRivalry) => reportedRivalryText(data) },
+  'unconfirmed-reads': {
+    accompaniesFailure: true,
+    text: ({ subject }: About) => `the check omits ${subject}`,
+  },
   'untested-failover': {
     text: (untested: UntestedFailover) => untestedFailoverText(untested),
   },

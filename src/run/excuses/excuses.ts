@@ -35,8 +35,11 @@ export interface Excused {
 
 type Excuse = (result: CheckResult, circumstances: Circumstances) => Excused | undefined;
 
-/** Each excuse is tried on the anomalies that the earlier ones have left. */
-const EXCUSES: Readonly<Record<ExcuseCode, Excuse>> = {
+/**
+ * Each excuse is tried on the anomalies that the earlier ones have left. `unconfirmed-reads` needs a second
+ * check, so `runCheckers` applies it.
+ */
+const EXCUSES: Readonly<Record<Exclude<ExcuseCode, 'unconfirmed-reads'>, Excuse>> = {
   'missed-recovery': missedRecoveryExcuse,
   // An anomaly that more time may have cured proves nothing if the deployment has taken that time away.
   'held-up': ofAll(({ checker, anomalies }, { evidence, checks, checked }) => {
