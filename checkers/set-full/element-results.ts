@@ -53,7 +53,9 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const missing = `${describer.missingFrom('a read')}, before that read began`;
   const node = nodeStillLacking(history, elementResult);
   const lasting =
-    node === undefined ? '' : `; ${node} got no later read, so the element may or may not have reached it`;
+    node === undefined
+      ? ''
+      : `; the check has no later read from ${node}, so the element may never have reached it`;
   const ending =
     again === NONE
       ? [`${shown}, so the element still existed${onNode(history, present)}.`]

@@ -58,13 +58,11 @@ export function untestedFailoverText(untested: UntestedFailover): string {
 export function whyNoFailover({ faultMs, isLeaderless, sharesSourceAddress }: UntestedFailover): string {
   if (isLeaderless) return 'no node ever claimed to lead; check how the target finds its leader';
   const ofAddress =
-    'on local every connection comes from 127.0.0.1, so nodes that learn addresses from connections, such ' +
-    'as Redis replicas, cannot find each other (use --on docker or, as root, --on netns, or configure each ' +
-    'node to announce its {host}); otherwise ';
+    '; also, on local every connection comes from 127.0.0.1, so nodes that learn addresses from connections, ' +
+    'such as Redis replicas, find each other only if each announces its {host}';
   return (
     `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; ` +
-    (sharesSourceAddress ? ofAddress : '') +
     'the fault may have been too short, have cut off too many nodes, or have come before the nodes knew ' +
-    'each other'
+    `each other${sharesSourceAddress ? ofAddress : ''}`
   );
 }

@@ -11,6 +11,8 @@ import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { warning, withWarnings } from '../../core/warnings/warning.ts';
 import { counted, listed, moment } from '../../core/wording.ts';
 
+const ADVICE = 'faultline notices a demotion sooner if `leader` has the patterns `log` and `until`';
+
 /** `check` gets a copy of the history with the same indices, so its witnesses apply to the original. */
 export function withoutUnconfirmedReads(
   result: CheckResult,
@@ -29,7 +31,7 @@ export function withoutUnconfirmedReads(
   return {
     ...result,
     valid: 'unknown',
-    summary: `${result.summary}; but the check finds no anomaly without ${subject}`,
+    summary: `${result.summary}; but the check finds no anomaly without ${subject}; ${ADVICE}`,
     anomalies: [],
     excused: { by: 'unconfirmed-reads', anomalies: result.anomalies },
   };
