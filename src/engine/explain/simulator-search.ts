@@ -163,7 +163,8 @@ class Searcher {
           return failed !== undefined || this.#isHopeless;
         },
       },
-      this.#context,
+      // A seed that has failed continues after the deadline, but must not outlast the whole budget.
+      { ...this.#context, signal: this.#request.budget.signal() },
     ).finally(() => tracker.end());
     writeSearchProgress(this.#request.stored.dir, this.#progress);
     return failed;
