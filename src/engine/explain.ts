@@ -22,7 +22,7 @@ import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
-import { followOriginal, lostCopiesCause } from './explain/followed-original.ts';
+import { FOLLOWING_STEP, followOriginal, lostCopiesCause } from './explain/followed-original.ts';
 import { withFinding, withUnfollowedCaveat } from './explain/followed-replay.ts';
 import {
   explainedRunOf,
@@ -66,8 +66,8 @@ interface ExplainedShrunk extends Explained {
 export interface ExplainRequest extends ShrinkRequest {
   /** Receives the cause before shrinking, a name for the run that shows it, and any stored report. */
   onOriginalConclusion?(cause: Explained['cause'], subject: string, report?: string): void;
-  /** The time has ended before a shrunk run was explained. `reached` is the result of shrinking, if any. */
-  onOriginalRemains?(reached: Shrinking | undefined): void;
+  /** The time has ended before a shrunk run was explained. Receives the result of shrinking, or the last step. */
+  onOriginalRemains?(reached: Shrinking | string): void;
   /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
   onEarlyConclusion?(explained: ExplainedShrunk): void;
   /** Receives the conclusion that follows shrinking, which is already stored. */
@@ -82,11 +82,13 @@ export async function explain(request: ExplainRequest, context: Context): Promis
   // A repeated command continues with shrinking, and does not replace the stored cause with a rougher one.
   const hasCopies = request.stored.cause?.copies !== undefined && request.anomaly === undefined;
   let isFollowed = hasCopies;
+  let reached: Shrinking | string = 'replaying the run';
   const onOriginal = async (original: RecordedOriginal, tools: OriginalTools): Promise<void> => {
     if (followed !== undefined || unshrunk !== undefined) return;
     const found = isFollowed ? undefined : await followOriginal(request.stored, original, tools, context);
     isFollowed = true;
     followed = found;
+    reached = found === undefined && tools.signal.aborted ? FOLLOWING_STEP : 'looking for a smaller run';
     if (found !== undefined) return request.onOriginalConclusion?.(found.cause, found.subject, found.report);
     unshrunk = await recordedCause(request.stored, original, context.catalog);
     if (unshrunk === undefined) return;
@@ -105,7 +107,7 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     if (record === null) return null;
     const tookMs = leftMs - session.budget.leftMs;
     const masked = await withMask(record, shrinking.smallest, context.catalog);
-    session.tracker.phase('finding out which nodes held the write');
+    session.tracker.phase(FOLLOWING_STEP);
     const replay = await withFinding(
       { ...masked, original: session.original?.record },
       shrinking.smallest,
@@ -128,7 +130,6 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     early = await (await investigate(shrinking, session))?.conclude(shrinking, NOT_MEASURED);
     if (early !== undefined) request.onEarlyConclusion?.(early);
   };
-  let reached: Shrinking | undefined;
   const explained = await withShrunk(
     { ...request, share: SHARES.shrinking, recordsFirst: !hasCopies, onOriginal, onInterim },
     context,
@@ -143,7 +144,7 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     cutoff: cutoffOf(context),
   };
   if (followed === undefined) request.onConclusion?.(known, false);
-  if ((followed ?? unshrunk) !== undefined && !known.isEarlier) request.onOriginalRemains?.(reached);
+  if (early === undefined && !known.isEarlier) request.onOriginalRemains?.(reached);
   return known;
 }
 

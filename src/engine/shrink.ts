@@ -42,7 +42,7 @@ import { type ShrinkSession, withStrictDisk } from './shrink/session.ts';
 import { shrunkFailureIn, storeShrunk } from './shrink/shrunk-file.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
-import { cutoffOf, TimeBudget } from './time-budget.ts';
+import { cutoffOf, reportReserveMs, TimeBudget } from './time-budget.ts';
 
 /**
  * A caller that keeps a share of the budget records the shrunk run and its experiments afterwards, so
@@ -106,7 +106,12 @@ export async function withShrunk<T>(
   const startMs = performance.now();
   try {
     const tools = { pool, budget, tracker, isOfServer, nemeses };
-    const start = await findStart(request, { ...tools, ...plugins, original, signal }, context);
+    const recordingSignal = budget.less(reportReserveMs(budgetMs, 0)).signal();
+    const start = await findStart(
+      request,
+      { ...tools, ...plugins, original, signal, recordingSignal },
+      context,
+    );
     if (start === null) throw outOfTime(stored);
     const session = { ...tools, original: start.recorded };
     const store = (best: Reproduction): Shrinking => {

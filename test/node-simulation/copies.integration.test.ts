@@ -541,6 +541,17 @@ it('explain gives the cause and its picture before it shrinks the run', async ()
   expect(user.read('runs/latest/report.html')).toContain('Where each node held');
 });
 
+// The cause takes four replays, which is more than the share for shrinking of either budget.
+it.for([
+  [3.5, 'The command stopped while it was finding out which nodes held the write.'],
+  [4.5, 'Where each node held "add'],
+])('explain spends a budget of %s s on the cause, and says how far it got', async ([budgetS, text]) => {
+  const load = '--workload set -t 3 -r 8 -c 3 --recovery 1 --seed 1 --no-report';
+  await user.run(`test db.yaml --on sim --set flaws=failover --schedule cut.yaml ${load}`);
+  const { stdout } = await user.runHere(`explain latest --budget ${budgetS}`, { jobMs: 1000 });
+  expect(stdout).toContain(text);
+});
+
 describe('a value whose longer names shift the timing', () => {
   /** No other digit is free. */
   async function followed(alter = (made) => made) {

@@ -37,7 +37,7 @@ it('explain prints and stores the cause although no trial has ended', async () =
   expect(early).toMatch(CAUSE);
   expect(early).toMatch(/The read lacks \d+ elements, all added on n1 from/);
   expect(rest).toContain('recorded calls of the original simulated run');
-  expect(rest).toContain('Shrinking ended before it had found a smaller run.');
+  expect(rest).toContain('The command stopped while it was');
   expect(rest).toMatch(/^for real .* replay \S+ --on \w+$/m);
   expect(JSON.parse(user.read('runs/latest/explanation.json')).diagnosis.stage).toBe('durable');
 });

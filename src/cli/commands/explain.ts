@@ -110,7 +110,8 @@ async function explainSimulated(
       terminal.print([...causeLines(cause), ...paragraph([status, ...(report ? [reportLine(report)] : [])])]);
     },
     onOriginalRemains(reached) {
-      const result = reached ? summaryLine(reached) : 'Shrinking ended before it had found a smaller run.';
+      const result =
+        typeof reached === 'string' ? `The command stopped while it was ${reached}.` : summaryLine(reached);
       terminal.print(
         paragraph([result, 'No smaller run has been explained, so the conclusion above stands.']),
       );

@@ -23,6 +23,7 @@ import { recordedRunText } from './original-cause.ts';
 import { causeOfReplay, conclusionInputOf } from './replay-cause.ts';
 import { storeCause } from './stored-cause.ts';
 
+export const FOLLOWING_STEP = 'finding out which nodes held the write';
 const VALUE_CHARS_MAX = 24;
 const EXACT_REPLAY = 'a replay of the failing run up to its anomaly';
 const DIVERGED_NOTICE =
@@ -43,7 +44,7 @@ export async function followOriginal(
   context: Context,
 ): Promise<(Explained & { readonly subject: string }) | undefined> {
   const { prefix, record: recorded, change } = original;
-  tracker.phase('finding out which nodes held the write');
+  tracker.phase(FOLLOWING_STEP);
   const shrunkNodeCount = shrunkNodeCountOf(stored.scenario);
   const masked = { ...(await withMask(recorded, prefix, context.catalog)), shrunkNodeCount };
   const { replay, variant } = await followedOrVariant(masked, prefix, record, context);

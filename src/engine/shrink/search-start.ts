@@ -47,6 +47,8 @@ interface StartSetting extends Omit<ShrinkSession, 'original'> {
   readonly pairs: readonly FaultPair[];
   readonly hasFixedNodes: boolean;
   readonly signal: AbortSignal;
+  /** Ends the work on the original run. That work shows the cause, so it may exceed the share for shrinking. */
+  readonly recordingSignal: AbortSignal;
 }
 
 /** The candidates that derive from one run: the original, or its failing rounds. */
@@ -141,7 +143,7 @@ class StartCandidates {
 
   async #recorded(basis: Basis): Promise<Basis> {
     const { stored, onOriginal } = this.#request;
-    const { original, isOfServer, pool, signal, tracker, pairs } = this.#setting;
+    const { original, isOfServer, pool, recordingSignal: signal, tracker, pairs } = this.#setting;
     if (!isOfServer || onOriginal === undefined) return basis;
     tracker.phase('recording the simulated run');
     const record = (run: Reproduction) => recordWithActions(run, pool, signal, this.#context.catalog);
