@@ -55,7 +55,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const lasting =
     node === undefined
       ? ''
-      : `; the check has no later read from ${node}, so the element may never have reached it`;
+      : `; the check has no later read from ${node}, so the element may or may not have reached it`;
   const ending =
     again === NONE
       ? [`${shown}, so the element still existed${onNode(history, present)}.`]

@@ -59,7 +59,7 @@ export function whyNoFailover({ faultMs, isLeaderless, sharesSourceAddress }: Un
   if (isLeaderless) return 'no node ever claimed to lead; check how the target finds its leader';
   const ofAddress =
     '; also, on local every connection comes from 127.0.0.1, so nodes that learn addresses from connections, ' +
-    'such as Redis replicas, find each other only if each announces its {host}';
+    'such as Redis replicas, find each other only if each announces its {host}, or on netns or docker';
   return (
     `no other node led and served, and the longest fault on the leader lasted ${duration(faultMs)}; ` +
     'the fault may have been too short, have cut off too many nodes, or have come before the nodes knew ' +

@@ -11,7 +11,8 @@ import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { warning, withWarnings } from '../../core/warnings/warning.ts';
 import { counted, listed, moment } from '../../core/wording.ts';
 
-const ADVICE = 'faultline notices a demotion sooner if `leader` has the patterns `log` and `until`';
+const ADVICE =
+  'faultline notices a demotion sooner if `leader` has the patterns `log` and `until` in place of `request` or `run`';
 
 /** `check` gets a copy of the history with the same indices, so its witnesses apply to the original. */
 export function withoutUnconfirmedReads(
