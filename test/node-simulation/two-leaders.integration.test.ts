@@ -64,4 +64,9 @@ it('explain repeats the warnings about leaders if it has no write to follow', as
   const { stdout, stderr } = await user.runHere('explain latest --budget 20', { jobMs: 1000 });
   expect(stdout, stderr).toMatch(/^Warning: REFUTED/);
   expect(stdout).toMatch(/^In the original .*run, the nodes n1 and n2 both claimed to lead/m);
+
+  const scenario = JSON.parse(user.read('runs/latest/scenario.json'));
+  user.write('runs/latest/scenario.json', JSON.stringify({ ...scenario, on: 'local' }));
+  const real = await user.runHere('explain latest', { interruptMs: 0 });
+  expect(real.stdout, real.stderr).toMatch(/^In the original run on local, the nodes n1 and n2 both/m);
 });

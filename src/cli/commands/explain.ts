@@ -212,7 +212,7 @@ async function explainReal(
   const cause = earlier ? { conclusion: [], ...earlier } : own;
   const described = (earlier && readExplainedRun(dir)) ?? undefined;
   const report = await storeCause(stored, cause, context, described);
-  terminal.print([...conclusionLines(cause), ...readyLines(report)]);
+  terminal.print([...conclusionLines(cause), ...rivalryLines(request), ...readyLines(report)]);
   const budget = whole.less(reportReserveMs(budgetMs, context.clock.nowMs() - startMs));
 
   let search = NO_SEARCH;
