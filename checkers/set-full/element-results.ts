@@ -53,9 +53,7 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const missing = `${describer.missingFrom('a read')}, before that read began`;
   const node = nodeStillLacking(history, elementResult);
   const lasting =
-    node === undefined
-      ? ''
-      : `; the check has no later read from ${node}, so the element may or may not have reached it`;
+    node === undefined ? '' : `; no later read on ${node} was checked, so its final state is unknown`;
   const ending =
     again === NONE
       ? [`${shown}, so the element still existed${onNode(history, present)}.`]

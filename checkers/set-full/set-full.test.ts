@@ -108,7 +108,7 @@ describe('set-full', () => {
   });
 
   it.each([
-    ['n1', 'began; the check has no later read from n2, so the element may or may not have reached it'],
+    ['n1', 'began; no later read on n2 was checked, so its final state is unknown'],
     ['n2', 'before that read began'],
   ])('after a stale read on n2 and a complete one on %s, the message ends with "%s"', (node, ending) => {
     const specs = [op('add', 1, 0), op('read', [], 20, { node: 'n2' }), op('read', [1], 40, { node })];

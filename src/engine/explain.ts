@@ -66,7 +66,7 @@ interface ExplainedShrunk extends Explained {
 export interface ExplainRequest extends ShrinkRequest {
   /** Receives the cause before shrinking, a name for the run that shows it, and any stored report. */
   onOriginalConclusion?(cause: Explained['cause'], subject: string, report?: string): void;
-  /** The time has ended before a shrunk run was explained. Receives the result of shrinking, or the last step. */
+  /** If no shrunk run was explained in time, this receives the result of shrinking, or the last step. */
   onOriginalRemains?(reached: Shrinking | string): void;
   /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
   onEarlyConclusion?(explained: ExplainedShrunk): void;

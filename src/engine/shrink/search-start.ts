@@ -47,7 +47,7 @@ interface StartSetting extends Omit<ShrinkSession, 'original'> {
   readonly pairs: readonly FaultPair[];
   readonly hasFixedNodes: boolean;
   readonly signal: AbortSignal;
-  /** Ends the work on the original run. That work shows the cause, so it may exceed the share for shrinking. */
+  /** Ends the work on the original run, which shows the cause and so may exceed the share for shrinking. */
   readonly recordingSignal: AbortSignal;
 }
 
