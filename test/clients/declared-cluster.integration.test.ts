@@ -14,7 +14,7 @@ const isMember = () => fs.existsSync('role') || process.env.FORMED === 'yes';
 const leads = () => id === 'n2' && isMember();
 const enter = () => {
   fs.writeFileSync('role', id === 'n2' ? 'leader' : 'non-leading');
-  console.log(id === 'n2' ? 'now LEADING' : 'now FOLLOWING');
+  if (id === 'n2' || !process.env.QUIET) console.log(id === 'n2' ? 'now LEADING' : 'now FOLLOWING');
 };
 if (isMember()) enter();
 require('node:http').createServer(async ({ method, url }, response) => {
@@ -82,6 +82,13 @@ it.each([
   const { exitCode, output } = await run({ ...FORMATION, leader });
   expect(output).toMatch(message);
   expect(exitCode).toBe(254);
+});
+
+it('starts the load although the followers have logged nothing', async () => {
+  const leader = { log: 'LEADING', until: 'FOLLOWING' };
+  const fields = { ...FORMATION, leader, followLeader: true, environment: { QUIET: 'yes' } };
+  const { exitCode, output } = await run(fields);
+  expect(exitCode, output).toBe(0);
 });
 
 it('sends no request to a follower while no node leads', async () => {

@@ -34,10 +34,13 @@ export class LeaderProbe {
     }
   }
 
-  /** Starts polling. A log needs none. */
+  /** Starts polling once the nodes are ready. A log needs no polls, but a follower may log nothing. */
   start(nodes: readonly ServerNode[]): void {
     const step = this.#leader;
-    if ('log' in step) return;
+    if ('log' in step) {
+      for (const id of this.#cluster.members) this.#presumeFollower(id);
+      return;
+    }
     this.#roles.watch(
       nodes.filter(({ id }) => this.#cluster.members.includes(id)),
       {
@@ -52,7 +55,11 @@ export class LeaderProbe {
     if (patterns === undefined) return;
     if (patterns.log.test(text)) this.#roles.set(node, LEADER_ROLE);
     else if (patterns.until.test(text)) this.#roles.set(node, FOLLOWER_ROLE);
-    else if (this.#roles.roleOf(node) === UNKNOWN_ROLE) this.#roles.set(node, NO_CLAIM);
+    else this.#presumeFollower(node);
+  }
+
+  #presumeFollower(node: NodeId): void {
+    if (this.#roles.roleOf(node) === UNKNOWN_ROLE) this.#roles.set(node, NO_CLAIM);
   }
 
   /** The statuses or exit codes of the members' latest responses. */
