@@ -530,10 +530,14 @@ describe('a write that shows too often', () => {
   });
 });
 
-it('explain gives the cause and its picture before it shrinks the run', async () => {
+async function storeFailedFailover() {
   const load = '--workload set -t 3 -r 8 -c 3 --recovery 1 --seed 1 --no-report';
   const failed = await user.run(`test db.yaml --on sim --set flaws=failover --schedule cut.yaml ${load}`);
   expect(failed.exitCode, failed.stdout + failed.stderr).toBe(1);
+}
+
+it('explain gives the cause and its picture before it shrinks the run', async () => {
+  await storeFailedFailover();
   const { stdout } = await user.runHere('explain latest', { jobMs: 1000, interruptMs: 6500 });
   const [early] = stdout.split('That describes the original simulated run');
   expect(early).toContain('Where each node held "add');
@@ -546,8 +550,7 @@ it.for([
   [3.5, 'The command stopped while it was finding out which nodes held the write.'],
   [4.5, 'Where each node held "add'],
 ])('explain spends a budget of %s s on the cause, and says how far it got', async ([budgetS, text]) => {
-  const load = '--workload set -t 3 -r 8 -c 3 --recovery 1 --seed 1 --no-report';
-  await user.run(`test db.yaml --on sim --set flaws=failover --schedule cut.yaml ${load}`);
+  await storeFailedFailover();
   const { stdout } = await user.runHere(`explain latest --budget ${budgetS}`, { jobMs: 1000 });
   expect(stdout).toContain(text);
 });

@@ -5,7 +5,7 @@ import { accompaniesFailure, type Warning, warning, warningsIn } from './warning
 /** The name of the result that says when power failures have tested little. */
 export const UNSYNCED_DATA = 'unsynced-data';
 
-/** An invalid verdict drops most of them, because a weak test does not weaken a proven anomaly. */
+/** An invalid verdict drops most warnings, because a weak test does not weaken a proven anomaly. */
 export function checkerWarnings(valid: Verdict, results: readonly CheckResult[]): Warning[] {
   const all = results.flatMap(warningsIn).filter((each) => valid !== false || accompaniesFailure(each));
   return [...new Map(all.map((each) => [each.message, each])).values()];

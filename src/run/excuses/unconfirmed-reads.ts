@@ -4,6 +4,7 @@
  * anomaly stands only if the other operations prove it.
  */
 import type { LeaderPeriod } from '../../core/failover/leadership.ts';
+import { claimedUntilMs } from '../../core/failover/rivalry.ts';
 import { History, type NewOp } from '../../core/history/history.ts';
 import { recipientOf } from '../../core/history/recipient.ts';
 import { NS_PER_MS } from '../../core/time.ts';
@@ -55,11 +56,11 @@ function unconfirmedReads(history: History, leaderships: readonly LeaderPeriod[]
 /** `periods` are those of one node. The times are those of an operation that the node has served. */
 function mayHaveFollowed(periods: readonly LeaderPeriod[], invokedMs: number, completedMs: number): boolean {
   const index = periods.findLastIndex(({ fromMs }) => fromMs <= invokedMs);
-  const { untilMs = null, lastSeenMs, isDemoted } = periods[index] ?? {};
-  if (untilMs === null) return false;
-  if (isDemoted) return completedMs > (lastSeenMs ?? untilMs);
+  const period = periods[index];
+  if (period === undefined || period.untilMs === null) return false;
+  if (period.isDemoted) return completedMs > claimedUntilMs(period);
   // A leader that is killed or stops responding has led until then, but it may come back as a follower.
-  return invokedMs > untilMs && !periods[index + 1]?.isResumed;
+  return invokedMs > period.untilMs && !periods[index + 1]?.isResumed;
 }
 
 /** A transaction is declared as a write, but a follower can serve one that has only reads. */
